@@ -5,20 +5,26 @@ using Paxtor.Names;
 
 namespace Paxtor;
 
-/// <summary>Declares the topics of an application.</summary>
+/// <summary>Extension methods for declaring publish-subscribe topics.</summary>
 public static class PaxtorTopicExtensions
 {
     /// <summary>
-    /// Declares the topics for one type of messages, which <see cref="INames.GetTopic"/> returns by key. Call it on
-    /// each node that publishes, subscribes, or hosts a subscribed actor.
+    /// Declares the topics for a message type, which <see cref="INames.GetTopic"/> returns by key. Call it on each node
+    /// that publishes, subscribes, or hosts a subscribed actor.
     /// </summary>
-    /// <typeparam name="T">The type of the messages.</typeparam>
-    /// <param name="services">The services.</param>
+    /// <remarks>
+    /// Each topic is a virtual actor with a key such as <c>("chat.v1", "topic", "lobby")</c>. A credential with
+    /// prefixes must cover the declared name and, on nodes that host the topic or change its subscribers, the
+    /// subscribers' classes.
+    /// </remarks>
+    /// <typeparam name="T">The message type.</typeparam>
+    /// <param name="services">The service collection.</param>
     /// <param name="name">Identifies these topics between nodes and in the store, such as <c>"chat.v1"</c>.</param>
     /// <param name="hostsTopics">
-    /// Whether this node may run topics, of any type. Pass false for all topics of a short-lived program.
+    /// Whether this node may host topics, of any type. Pass false for all topics if the program is short-lived or
+    /// accepts no connections.
     /// </param>
-    /// <param name="cluster">The name that was given to <c>AddPaxtor</c>. Null for the default cluster.</param>
+    /// <param name="cluster">The cluster name passed to <c>AddPaxtor</c>, or null for the default cluster.</param>
     public static IServiceCollection AddPaxtorTopic<T>(
         this IServiceCollection services,
         string name,
@@ -34,12 +40,14 @@ public static class PaxtorTopicExtensions
         );
     }
 
-    /// <summary>Declares the topics for one type of messages, on a node without a host.</summary>
-    /// <typeparam name="T">The type of the messages.</typeparam>
+    /// <summary>Declares the topics for a message type, on a node without a host.</summary>
+    /// <typeparam name="T">The message type.</typeparam>
     /// <param name="options">The node's options.</param>
     /// <param name="name">Identifies these topics between nodes and in the store.</param>
     /// <param name="hostsTopics">Whether topics may run on this node.</param>
-    /// <exception cref="ContractException">The type has another name, or the name another type.</exception>
+    /// <exception cref="ContractException">
+    /// The type is already declared under another name, or the name for another type.
+    /// </exception>
     public static ProcessOptions AddPaxtorTopic<T>(this ProcessOptions options, string name, bool hostsTopics = true)
     {
         ArgumentNullException.ThrowIfNull(options);

@@ -7,23 +7,28 @@ using Paxtor.Trimming;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Declares the process classes of an application.</summary>
+/// <summary>Extension methods for registering actor classes.</summary>
 public static class ProcessServiceCollectionExtensions
 {
     /// <summary>
-    /// Declares a process class for the node that <c>AddPaxtor</c> adds. This node and others can then start its
-    /// processes here and call them by its contracts. <see cref="INames.Get"/> calls a process by its key.
+    /// Registers an actor class, so that this node can host its actors and <see cref="INames.Get"/> can call them by
+    /// key.
     /// </summary>
+    /// <remarks>
+    /// Services are injected from a scope that lasts as long as the activation. A node that lacks one logs a warning
+    /// and leaves the actors to other nodes. With <c>Paxtor:Strict</c> it fails to start, unless the class has a
+    /// <see cref="NameOptions.Placement"/> rule.
+    /// </remarks>
     /// <typeparam name="TProcess">
-    /// The class. It must have one public constructor. Its parameters are injected or marked with
+    /// The actor class. It needs one public constructor, whose parameters are injected or marked with
     /// <see cref="StartArgumentAttribute"/>.
     /// </typeparam>
-    /// <param name="services">The services.</param>
+    /// <param name="services">The service collection.</param>
     /// <param name="configure">
-    /// Sets how processes are started by a key, such as <c>o =&gt; o.Restart = NameRestart.Permanent</c>. Use the same
+    /// Configures the class's virtual actors, such as <c>o =&gt; o.Restart = NameRestart.Permanent</c>. Use the same
     /// options on every node. Null for the defaults.
     /// </param>
-    /// <param name="cluster">The name that was given to <c>AddPaxtor</c>. Null for the default cluster.</param>
+    /// <param name="cluster">The cluster name passed to <c>AddPaxtor</c>, or null for the default cluster.</param>
     public static IServiceCollection AddProcess<[DynamicallyAccessedMembers(KeptTypes.Actor)] TProcess>(
         this IServiceCollection services,
         Action<NameOptions>? configure = null,
@@ -38,19 +43,19 @@ public static class ProcessServiceCollectionExtensions
         );
     }
 
-    /// <summary>Declares a process class with the default options.</summary>
+    /// <summary>Registers an actor class with the default options.</summary>
     /// <typeparam name="TProcess">The class.</typeparam>
-    /// <param name="services">The services.</param>
+    /// <param name="services">The service collection.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public static IServiceCollection AddProcess<[DynamicallyAccessedMembers(KeptTypes.Actor)] TProcess>(
         this IServiceCollection services
     )
         where TProcess : class => AddProcess<TProcess>(services, configure: null);
 
-    /// <summary>Declares a process class with the default options, for one of several clusters.</summary>
+    /// <summary>Registers an actor class with the default options, for one of several clusters.</summary>
     /// <typeparam name="TProcess">The class.</typeparam>
-    /// <param name="services">The services.</param>
-    /// <param name="name">The name that was given to <c>AddPaxtor</c>.</param>
+    /// <param name="services">The service collection.</param>
+    /// <param name="name">The cluster name passed to <c>AddPaxtor</c>.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     [OverloadResolutionPriority(-1)]
     public static IServiceCollection AddProcess<[DynamicallyAccessedMembers(KeptTypes.Actor)] TProcess>(
@@ -60,15 +65,13 @@ public static class ProcessServiceCollectionExtensions
         where TProcess : class => AddProcess<TProcess>(services, configure: null, cluster: name);
 
     /// <summary>
-    /// Sets which process class <see cref="INames.Get"/> calls for a contract. A node needs it when it does not declare
-    /// the class, or declares several classes with this contract.
+    /// Specifies which actor class <see cref="INames.Get"/> calls for a contract. A node needs it when it does not
+    /// register the class, or registers several classes with this contract.
     /// </summary>
     /// <typeparam name="TContract">The contract.</typeparam>
-    /// <param name="services">The services.</param>
-    /// <param name="process">
-    /// The name of the class between nodes, as its <see cref="ProcessAttribute"/> sets it.
-    /// </param>
-    /// <param name="cluster">The name that was given to <c>AddPaxtor</c>. Null for the default cluster.</param>
+    /// <param name="services">The service collection.</param>
+    /// <param name="process">The class's wire name, as set by its <see cref="ProcessAttribute"/>.</param>
+    /// <param name="cluster">The cluster name passed to <c>AddPaxtor</c>, or null for the default cluster.</param>
     public static IServiceCollection AddProcessClient<TContract>(
         this IServiceCollection services,
         string process,

@@ -8,18 +8,18 @@ using Paxtor.Trimming;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Adds supervisors that run as long as the host.</summary>
+/// <summary>Extension methods for adding supervisors that run for the lifetime of the host.</summary>
 public static class SupervisorServiceCollectionExtensions
 {
-    /// <summary>
-    /// Adds a supervisor that starts with the host and has a local name on the node that <c>AddPaxtor</c> adds. It ends
-    /// with its children before the node stops. If it does not start, the host does not start. If it ends after too
-    /// many restarts, the host stops. Supervisors start in the order in which they are added, and end in reverse order.
-    /// </summary>
-    /// <param name="services">The services.</param>
+    /// <summary>Adds a supervisor that runs on this node, under a local name, for the lifetime of the host.</summary>
+    /// <remarks>
+    /// Supervisors start in registration order, and stop with their children in reverse order before the node does. If
+    /// one fails to start, so does the host. If one exceeds its restart limit, the host stops.
+    /// </remarks>
+    /// <param name="services">The service collection.</param>
     /// <param name="name">The local name of the supervisor.</param>
-    /// <param name="spec">The children of the supervisor, and the rules for their restarts.</param>
-    /// <param name="cluster">The name that was given to <c>AddPaxtor</c>. Null for the default cluster.</param>
+    /// <param name="spec">The children and the restart policy.</param>
+    /// <param name="cluster">The cluster name passed to <c>AddPaxtor</c>, or null for the default cluster.</param>
     public static IServiceCollection AddSupervisor(
         this IServiceCollection services,
         string name,
@@ -36,11 +36,11 @@ public static class SupervisorServiceCollectionExtensions
 
     /// <inheritdoc cref="AddSupervisor(IServiceCollection, string, SupervisorSpec, string?)"/>
     /// <typeparam name="TSupervisor">
-    /// A class derived from <see cref="Supervisor"/> without start arguments. This method also declares it.
+    /// A class derived from <see cref="Supervisor"/> without start arguments. This method also registers it.
     /// </typeparam>
-    /// <param name="services">The services.</param>
+    /// <param name="services">The service collection.</param>
     /// <param name="name">The local name of the supervisor.</param>
-    /// <param name="cluster">The name that was given to <c>AddPaxtor</c>. Null for the default cluster.</param>
+    /// <param name="cluster">The cluster name passed to <c>AddPaxtor</c>, or null for the default cluster.</param>
     public static IServiceCollection AddSupervisor<[DynamicallyAccessedMembers(KeptTypes.Actor)] TSupervisor>(
         this IServiceCollection services,
         string name,

@@ -1,12 +1,15 @@
 namespace Paxtor;
 
 /// <summary>
-/// The call would deadlock, because the actor that it calls awaits the caller, directly or through other actors. It was
-/// dropped without being handled.
+/// Thrown when a call would deadlock, because the target actor is awaiting the caller, directly or through other
+/// actors. The call was not handled.
 /// </summary>
 /// <remarks>
-/// As the inner exception of a <see cref="TimeoutException"/>, it names a cycle that could not be proven before the
-/// timeout. That call may still be handled.
+/// <para>As the inner exception of a <see cref="TimeoutException"/>, it names a cycle that could not be proven before
+/// the timeout. That call may still be handled.</para>
+/// <para>A proven cycle of up to 64 actors fails after about 0.1 s. The proof follows <c>await</c>, <c>Task.Run</c>,
+/// <c>WhenAll</c>, <c>ContinueWith</c> and, on .NET 10, <c>Parallel.ForEachAsync</c>, but not <c>WhenAny</c>,
+/// <c>WaitAsync</c>, waits for a lock, or code compiled for runtime async.</para>
 /// </remarks>
 /// <param name="message">The actors of the cycle, and the remedy.</param>
 public sealed class CallCycleException(string message) : ProcessException(message)

@@ -1,17 +1,21 @@
 namespace Paxtor;
 
 /// <summary>
-/// The options of calls through a proxy. They replace <see cref="ProcessOptions.CallTimeout"/> and each
-/// <see cref="CallTimeoutAttribute"/>.
+/// Options for the calls of a proxy. They override <see cref="CallTimeoutAttribute"/> and
+/// <see cref="ProcessOptions.CallTimeout"/>.
 /// </summary>
 public sealed record CallOptions
 {
     internal static readonly CallOptions Default = new();
 
     /// <summary>
-    /// The longest time for one call. Then the caller gets a <see cref="TimeoutException"/>, and the handler's token is
-    /// cancelled. The work may have been done or not. For a stream, it is the longest time between two items. Default 5
-    /// s. <see cref="System.Threading.Timeout.InfiniteTimeSpan"/> sets no limit.
+    /// The timeout of each call, or the maximum time between two items of a stream. The default is 5 s;
+    /// <see cref="System.Threading.Timeout.InfiniteTimeSpan"/> means no limit.
     /// </summary>
+    /// <remarks>
+    /// When it elapses, the caller gets a <see cref="TimeoutException"/> and the method's token is cancelled. The
+    /// method may have run, or may still run. A call that times out in the mailbox is skipped; a remote one only if its
+    /// method takes a <see cref="CancellationToken"/>.
+    /// </remarks>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(5);
 }

@@ -3,24 +3,24 @@ namespace Paxtor;
 /// <summary>The kinds of <see cref="ExitReason"/>.</summary>
 public enum ExitKind
 {
-    /// <summary>The process had finished. The exit does not end linked processes.</summary>
+    /// <summary>The actor completed normally. Linked actors keep running.</summary>
     Normal = 0,
 
-    /// <summary>The process was asked to stop.</summary>
+    /// <summary>The actor was asked to stop.</summary>
     Shutdown = 1,
 
-    /// <summary>An exception ended the process.</summary>
+    /// <summary>The actor exited because of an exception.</summary>
     Error = 2,
 
-    /// <summary>The process was killed. It could run no more code.</summary>
+    /// <summary>The actor was killed, which it cannot trap.</summary>
     Killed = 3,
 
-    /// <summary>The process did not exist.</summary>
+    /// <summary>The actor did not exist.</summary>
     NoProcess = 4,
 
-    /// <summary>The node of the process has ended or cannot be reached. The process may still run.</summary>
+    /// <summary>The actor's node has stopped or is unreachable. The actor may still be running.</summary>
     NoConnection = 5,
 
-    /// <summary>The application gave a reason of its own, a text.</summary>
+    /// <summary>An application-defined reason, given as text.</summary>
     Custom = 6,
 }

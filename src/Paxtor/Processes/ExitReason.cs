@@ -3,8 +3,8 @@ using Paxtor.Processes;
 namespace Paxtor;
 
 /// <summary>
-/// The reason why a process ended, with the meaning that OTP gives it. Reasons are equal by value and can be sent to
-/// other nodes.
+/// Describes why an actor exited, with the same meaning as in OTP. Reasons have value equality and can be sent to other
+/// nodes.
 /// </summary>
 public sealed record ExitReason
 {
@@ -15,31 +15,30 @@ public sealed record ExitReason
         Fault = fault;
     }
 
-    /// <summary>The process had finished.</summary>
+    /// <summary>The actor completed normally.</summary>
     public static ExitReason Normal { get; } = new(ExitKind.Normal);
 
-    /// <summary>The process was asked to stop.</summary>
+    /// <summary>The actor was asked to stop.</summary>
     public static ExitReason Shutdown { get; } = new(ExitKind.Shutdown);
 
-    /// <summary>The process was killed.</summary>
+    /// <summary>The actor was killed.</summary>
     public static ExitReason Killed { get; } = new(ExitKind.Killed);
 
-    /// <summary>The process did not exist.</summary>
+    /// <summary>The actor did not exist.</summary>
     public static ExitReason NoProcess { get; } = new(ExitKind.NoProcess);
 
-    /// <summary>The node of the process has ended or cannot be reached.</summary>
+    /// <summary>The actor's node has stopped or is unreachable. The actor may still be running.</summary>
     public static ExitReason NoConnection { get; } = new(ExitKind.NoConnection);
 
     /// <summary>The kind of the reason.</summary>
     public ExitKind Kind { get; }
 
     /// <summary>
-    /// The text of <see cref="ExitKind.Custom"/>, or the text that was given with <see cref="ExitKind.Shutdown"/>.
-    /// Otherwise null.
+    /// The text of a <see cref="ExitKind.Custom"/> or <see cref="ExitKind.Shutdown"/> reason, or null if there is none.
     /// </summary>
     public string? Info { get; }
 
-    /// <summary>The exception of <see cref="ExitKind.Error"/>. Otherwise null.</summary>
+    /// <summary>The exception of an <see cref="ExitKind.Error"/> reason; otherwise null.</summary>
     public FaultInfo? Fault { get; }
 
     /// <summary>
@@ -48,27 +47,29 @@ public sealed record ExitReason
     /// </summary>
     public bool IsOrderly => Kind is ExitKind.Normal or ExitKind.Shutdown;
 
-    /// <summary>Makes a reason of the kind <see cref="ExitKind.Shutdown"/> with a text.</summary>
-    /// <param name="info">The text.</param>
+    /// <summary>Creates a <see cref="ExitKind.Shutdown"/> reason with a description.</summary>
+    /// <param name="info">The description.</param>
     public static ExitReason ShutdownWith(string info)
     {
         ArgumentNullException.ThrowIfNull(info);
         return new(ExitKind.Shutdown, info);
     }
 
-    /// <summary>Makes a reason of the application.</summary>
-    /// <param name="text">The text.</param>
+    /// <summary>Creates an application-defined reason.</summary>
+    /// <param name="text">The description, which must not be empty.</param>
     public static ExitReason Custom(string text)
     {
         ArgumentException.ThrowIfNullOrEmpty(text);
         return new(ExitKind.Custom, text);
     }
 
-    /// <summary>Makes the reason of a process that an exception ended.</summary>
+    /// <summary>Creates an <see cref="ExitKind.Error"/> reason from an exception.</summary>
     /// <param name="exception">The exception.</param>
     public static ExitReason Error(Exception exception) => Error(FaultInfo.Of(exception));
 
-    /// <summary>Makes the reason of a process that an exception ended, perhaps on another node.</summary>
+    /// <summary>
+    /// Creates an <see cref="ExitKind.Error"/> reason from a fault, which may come from another node.
+    /// </summary>
     /// <param name="fault">The exception.</param>
     public static ExitReason Error(FaultInfo fault)
     {
@@ -82,7 +83,7 @@ public sealed record ExitReason
         : MessageLimits.BytesOf(Info) > MessageLimits.ReportBytes ? new(Kind, MessageLimits.Cut(Info))
         : this;
 
-    /// <summary>Returns the reason as one line for logs. A very long text is cut.</summary>
+    /// <summary>Returns a one-line description for logs. Very long text is truncated.</summary>
     public override string ToString() =>
         Kind switch
         {

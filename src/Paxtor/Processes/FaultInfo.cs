@@ -6,18 +6,22 @@ namespace Paxtor;
 /// <summary>An exception in a form that can be sent to other nodes.</summary>
 /// <param name="Type">The full name of the exception's type.</param>
 /// <param name="Message">The message.</param>
-/// <param name="StackTrace">The stack where the exception was thrown. Null when it was not thrown.</param>
+/// <param name="StackTrace">The stack trace, or null if the exception was never thrown.</param>
 /// <param name="Inner">The inner exception, or null.</param>
 public sealed record FaultInfo(string Type, string Message, string? StackTrace = null, FaultInfo? Inner = null)
 {
     private const int MaxDepth = 8;
 
-    /// <summary>Returns whether the exception was of exactly this type.</summary>
+    /// <summary>Returns whether the exception was of exactly this type, by comparing type names.</summary>
     /// <typeparam name="TException">The type.</typeparam>
     public bool Is<TException>()
         where TException : Exception => Type == typeof(TException).FullName;
 
-    /// <summary>Reads an exception.</summary>
+    /// <summary>Creates a description of an exception.</summary>
+    /// <remarks>
+    /// It keeps 8 levels of inner exceptions, and truncates messages and stack traces to 32,768 characters. For a
+    /// <see cref="CallFaultedException"/>, it describes the original fault.
+    /// </remarks>
     /// <param name="exception">The exception.</param>
     public static FaultInfo Of(Exception exception)
     {

@@ -1,17 +1,17 @@
 namespace Paxtor;
 
-/// <summary>A process class that monitors other processes implements this interface.</summary>
+/// <summary>Implemented by actors that monitor other actors with <see cref="ProcessContext.Monitor"/>.</summary>
 public interface IDownHandler
 {
     /// <summary>
-    /// Called when a monitored process has ended, does not exist, or cannot be reached. It is called exactly once for
-    /// each monitor, unless the process removes the monitor first.
+    /// Called when a monitored actor has exited, does not exist, or cannot be reached. It is called exactly once for
+    /// each monitor, unless the monitor is removed first.
     /// </summary>
     /// <param name="monitor">The monitor.</param>
-    /// <param name="process">The process that was monitored.</param>
+    /// <param name="process">The actor that was monitored.</param>
     /// <param name="reason">
-    /// Why it ended. <see cref="ExitReason.NoProcess"/> when it did not exist, <see cref="ExitReason.NoConnection"/>
-    /// when its node is lost.
+    /// The exit reason, <see cref="ExitReason.NoProcess"/> if the actor did not exist, or
+    /// <see cref="ExitReason.NoConnection"/> if its node is unreachable.
     /// </param>
     ValueTask OnDownAsync(MonitorRef monitor, ProcessRef process, ExitReason reason);
 }

@@ -1,16 +1,15 @@
 namespace Paxtor;
 
 /// <summary>
-/// A process class that traps exits (<see cref="ProcessContext.TrapExits"/>) implements this interface. An exit that
-/// would end the process then comes as a message.
+/// Implemented by actors that set <see cref="ProcessContext.TrapExits"/> to receive exit signals as messages.
 /// </summary>
 public interface IExitHandler
 {
     /// <summary>
-    /// Called when a linked process has ended, or a process asked this one to exit. This process goes on, unless it
-    /// exits itself.
+    /// Called when a linked actor exits, or this actor is asked to exit. This actor keeps running unless it exits
+    /// explicitly.
     /// </summary>
-    /// <param name="from">The process that ended, or that asked.</param>
-    /// <param name="reason">Why.</param>
+    /// <param name="from">The actor that exited or sent the signal.</param>
+    /// <param name="reason">The exit reason.</param>
     ValueTask OnExitAsync(Pid from, ExitReason reason);
 }

@@ -1,12 +1,12 @@
 namespace Paxtor;
 
-/// <summary>A process class that has work to do before it counts as started implements this interface.</summary>
+/// <summary>Implemented by actors that need asynchronous initialization.</summary>
 public interface IProcessStart
 {
     /// <summary>
-    /// Runs before the first message. The start of the process completes when this method returns. If it throws, the
-    /// start fails.
+    /// Called before the first message. The actor has started once this method returns, and fails to start if it
+    /// throws.
     /// </summary>
-    /// <param name="cancellationToken">Cancelled when the process must end.</param>
+    /// <param name="cancellationToken">Cancelled when the actor must exit.</param>
     ValueTask OnStartAsync(CancellationToken cancellationToken);
 }

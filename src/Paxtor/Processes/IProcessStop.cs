@@ -1,14 +1,16 @@
 namespace Paxtor;
 
-/// <summary>A process class that has work to do when it ends implements this interface.</summary>
+/// <summary>Implemented by actors that need to clean up when they exit.</summary>
 public interface IProcessStop
 {
     /// <summary>
-    /// Runs after the last message, however the process ends, unless its node dies. It runs before the locks of the
-    /// process are released and before links and monitors report the exit. If it throws, the exception is logged. It
-    /// does not run when the start failed. A process that is <see cref="IAsyncDisposable"/> or
-    /// <see cref="IDisposable"/> is disposed afterwards.
+    /// Called after the last message, for any exit reason, unless the node crashes or the actor failed to start.
     /// </summary>
-    /// <param name="reason">Why the process ends.</param>
+    /// <remarks>
+    /// It runs before the actor's locks are released and before links and monitors are notified. An exception is
+    /// logged. An actor that implements <see cref="IAsyncDisposable"/> or <see cref="IDisposable"/> is disposed
+    /// afterwards.
+    /// </remarks>
+    /// <param name="reason">The exit reason.</param>
     ValueTask OnStopAsync(ExitReason reason);
 }

@@ -2,7 +2,7 @@ namespace Paxtor;
 
 /// <summary>
 /// Identifies a monitor. <see cref="ProcessContext.Monitor"/> returns it, and <see cref="IDownHandler.OnDownAsync"/>
-/// receives it. Unique on the node of the process that monitors.
+/// receives it.
 /// </summary>
-/// <param name="Number">The number of the monitor.</param>
+/// <param name="Number">The monitor's number, unique on the monitoring actor's node.</param>
 public readonly record struct MonitorRef(long Number);

@@ -14,7 +14,7 @@ namespace Paxtor;
 // The prefix keeps programs compiling that import a RequestContext of their own.
 public static class PaxtorRequestContext
 {
-    /// <summary>The current values. The result does not change afterwards.</summary>
+    /// <summary>A snapshot of the current values.</summary>
     public static IReadOnlyDictionary<string, string> Entries => (CallContext.Current ?? CallContext.Empty).Values;
 
     /// <summary>Returns the value of a key, or null if it has none.</summary>

@@ -4,7 +4,7 @@ using Paxtor.Trimming;
 
 namespace Paxtor;
 
-/// <summary>The process classes that a node declares, and how messages are sent.</summary>
+/// <summary>Configures a node's actor classes, serialization and messaging.</summary>
 public sealed class ProcessOptions
 {
     private readonly OrderedDictionary<Type, DeclaredClass> classes = new()
@@ -15,9 +15,10 @@ public sealed class ProcessOptions
     private IPayloadSerializer? serializer;
 
     /// <summary>
-    /// Writes and reads the types that Paxtor does not write itself. Paxtor writes numbers, text, bytes, dates, GUIDs,
-    /// pids and enumerations. Set the same serializer on every node. Default: System.Text.Json.
+    /// The serializer for messages and states, which must be the same on every node. The default is
+    /// <see cref="JsonPayloadSerializer"/>.
     /// </summary>
+    /// <remarks>Numbers, strings, bytes, dates, GUIDs, pids and enums are sent without it.</remarks>
     public IPayloadSerializer Serializer
     {
         // Made late, so that the start of a node can load System.Text.Json in parallel with its other work.
@@ -26,36 +27,39 @@ public sealed class ProcessOptions
     }
 
     /// <summary>
-    /// Whether messages between processes of this node are written and read, as if they went to another node. Tests on
-    /// one node then find types that cannot be sent. Default false: arguments and results are passed by reference, so
-    /// do not change them after the call.
+    /// Whether messages between local actors are serialized too, so that single-node tests find types that cannot be
+    /// sent. The default is false, which passes arguments and results by reference; do not modify them after the call.
     /// </summary>
     public bool CopyLocalMessages { get; set; }
 
     /// <summary>
-    /// Whether a value that is saved or sent is first read back, and refused if the copy differs. True verifies every
-    /// value; it is the default in the Development environment and in a test cluster. False verifies none, so data may
-    /// be lost. Default null: values with a part that JSON is known to lose, the first 100 saves of each type, and
-    /// further saves up to 1 MiB a second. Messages are verified only with <see cref="JsonPayloadSerializer"/>.
+    /// Whether values are deserialized and compared before they are saved or sent, and rejected if the copy differs.
+    /// The default is true in the Development environment and in a test cluster, and null otherwise.
     /// </summary>
+    /// <remarks>
+    /// True verifies every value, at several times the cost of serializing it. False verifies none, so data may be
+    /// lost. Null verifies values with private fields, comparers or derived types, the first 100 saves of each type,
+    /// and then up to 1 MiB of saves per second. Messages are verified only with <see cref="JsonPayloadSerializer"/>.
+    /// </remarks>
     public bool? VerifyRoundTrips { get; set; }
 
     /// <summary>
-    /// The most bytes of calls and messages that wait in the mailboxes of this node; one mailbox may have half of it.
-    /// Beyond that, they are refused with a <see cref="LimitReachedException"/>. Senders that await a
-    /// <see cref="OneWayAttribute"/> method are slowed down well before. At least 1 MiB. Default null: a quarter of the
-    /// memory that the garbage collector may use.
+    /// The maximum size of all messages in this node's mailboxes, in bytes: at least 1 MiB. The default is null, which
+    /// means a quarter of the GC heap limit.
     /// </summary>
     /// <remarks>
-    /// A limit applies only once it is reached, so one message of any size fits while there is room. Local arguments
-    /// are passed by reference, so their size is estimated: an object counts for each message that refers to it, and
-    /// references are followed 16 levels deep, which misses most of a long chain such as an F# list.
+    /// <para>One mailbox may use half of it. Beyond that, calls and messages are rejected with a
+    /// <see cref="LimitReachedException"/>. Senders that await a <see cref="OneWayAttribute"/> method are throttled
+    /// well before the limit.</para>
+    /// <para>A limit applies only once it is reached, so one message of any size fits while there is room. Local
+    /// arguments are passed by reference, so their size is estimated: an object counts for each message that refers to
+    /// it, and references are followed 16 levels deep, which misses most of a long chain such as an F# list.</para>
     /// </remarks>
     public long? MaxWaitingBytes { get; set; }
 
     /// <summary>
     /// The timeout of calls from this node, unless <see cref="CallOptions"/> or a <see cref="CallTimeoutAttribute"/>
-    /// set another. Less than a day, or <see cref="Timeout.InfiniteTimeSpan"/>. Default 5 s.
+    /// overrides it: less than a day, or <see cref="Timeout.InfiniteTimeSpan"/>. The default is 5 s.
     /// </summary>
     public TimeSpan CallTimeout { get; set; } = CallOptions.Default.Timeout;
 
@@ -69,13 +73,12 @@ public sealed class ProcessOptions
     internal Dictionary<Type, DeclaredTopic> Topics { get; } = [];
 
     /// <summary>
-    /// Declares a process class. This node and others can then start its processes here and call them by its contracts.
-    /// <see cref="INames.Get"/> calls a process by its key. A second declaration of the same class changes only its
-    /// options.
+    /// Registers an actor class, so that this node can host its actors and <see cref="INames.Get"/> can call them by
+    /// key. Registering a class again only updates its options.
     /// </summary>
     /// <typeparam name="TProcess">The class.</typeparam>
     /// <param name="configure">
-    /// Sets how processes are started by a key, such as <c>o =&gt; o.Restart = NameRestart.Permanent</c>. Use the same
+    /// Configures the class's virtual actors, such as <c>o =&gt; o.Restart = NameRestart.Permanent</c>. Use the same
     /// options on every node. Null for the defaults.
     /// </param>
     public ProcessOptions Add<[DynamicallyAccessedMembers(KeptTypes.Actor)] TProcess>(
@@ -85,7 +88,7 @@ public sealed class ProcessOptions
 
     /// <inheritdoc cref="Add{TProcess}(Action{NameOptions})"/>
     /// <param name="type">The class.</param>
-    /// <param name="configure">Sets how processes are started by a key. Null for the defaults.</param>
+    /// <param name="configure">Configures the class's virtual actors. Null for the defaults.</param>
     public ProcessOptions Add(
         [DynamicallyAccessedMembers(KeptTypes.Actor)] Type type,
         Action<NameOptions>? configure = null
@@ -99,25 +102,23 @@ public sealed class ProcessOptions
         return this;
     }
 
-    /// <summary>Declares a process class with the default options.</summary>
+    /// <summary>Registers an actor class with the default options.</summary>
     /// <typeparam name="TProcess">The class.</typeparam>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public ProcessOptions Add<[DynamicallyAccessedMembers(KeptTypes.Actor)] TProcess>()
         where TProcess : class => Add<TProcess>(configure: null);
 
-    /// <summary>Declares a process class with the default options.</summary>
+    /// <summary>Registers an actor class with the default options.</summary>
     /// <param name="type">The class.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public ProcessOptions Add([DynamicallyAccessedMembers(KeptTypes.Actor)] Type type) => Add(type, configure: null);
 
     /// <summary>
-    /// Sets which process class <see cref="INames.Get"/> calls for a contract. A node needs it when it does not declare
-    /// the class, or declares several classes with this contract.
+    /// Specifies which actor class <see cref="INames.Get"/> calls for a contract. A node needs it when it does not
+    /// register the class, or registers several classes with this contract.
     /// </summary>
     /// <typeparam name="TContract">The contract.</typeparam>
-    /// <param name="process">
-    /// The name of the class between nodes, as its <see cref="ProcessAttribute"/> sets it.
-    /// </param>
+    /// <param name="process">The class's wire name, as set by its <see cref="ProcessAttribute"/>.</param>
     public ProcessOptions AddClient<TContract>(string process)
         where TContract : class
     {

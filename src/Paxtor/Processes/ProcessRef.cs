@@ -3,17 +3,17 @@ using Paxtor.Processes;
 namespace Paxtor;
 
 /// <summary>
-/// A reference to a process: a pid, a name on a node, or a key in a registry. Each use looks the process up. A
-/// <see cref="Pid"/> converts to a reference implicitly.
+/// A reference to an actor by pid, local name or registry key, which is resolved on each use. A <see cref="Pid"/>
+/// converts to it implicitly.
 /// </summary>
 public sealed record ProcessRef
 {
     private ProcessRef() { }
 
-    /// <summary>The pid, if the reference was made of one.</summary>
+    /// <summary>The pid, if this is a reference by pid.</summary>
     public Pid? Pid { get; private init; }
 
-    /// <summary>The name on a node, if the reference was made of one.</summary>
+    /// <summary>The local name, if this is a reference by name.</summary>
     public string? Name { get; private init; }
 
     /// <summary>The node of <see cref="Name"/>. Null for the node on which the reference is used.</summary>
@@ -25,7 +25,7 @@ public sealed record ProcessRef
     /// <summary>The key in <see cref="Registry"/>.</summary>
     public object? Key { get; private init; }
 
-    /// <summary>Makes a reference to a pid.</summary>
+    /// <summary>Creates a reference to a pid.</summary>
     /// <param name="pid">The pid.</param>
     /// <exception cref="ArgumentException">The pid is the default value.</exception>
     public static ProcessRef Of(Pid pid) =>
@@ -33,7 +33,7 @@ public sealed record ProcessRef
             ? throw new ArgumentException("The default value is not a pid.", nameof(pid))
             : new() { Pid = pid };
 
-    /// <summary>Makes a reference to the process that has a name on a node.</summary>
+    /// <summary>Creates a reference to the actor with a local name on a node.</summary>
     /// <param name="name">The name.</param>
     /// <param name="node">The node, <c>name@host</c>; null for the node on which the reference is used.</param>
     public static ProcessRef Named(string name, string? node = null)
@@ -42,7 +42,7 @@ public sealed record ProcessRef
         return new() { Name = name, Node = node };
     }
 
-    /// <summary>Makes a reference to the process that has a key in a registry.</summary>
+    /// <summary>Creates a reference to the actor that has a key in a registry.</summary>
     /// <param name="registry">The registry.</param>
     /// <param name="key">The key, of a type that the registry accepts.</param>
     /// <exception cref="LimitReachedException">The key is a reference, nested more than 1,000 levels deep.</exception>
@@ -63,7 +63,8 @@ public sealed record ProcessRef
     }
 
     /// <summary>
-    /// Returns the actor of a proxy, to monitor it, or to get a proxy with another contract or other options.
+    /// Returns a reference to a proxy's actor. Use it to monitor the actor, or to get a proxy with a different contract
+    /// or options.
     /// </summary>
     /// <param name="proxy">The proxy.</param>
     /// <exception cref="ArgumentException">The object is not a proxy.</exception>

@@ -4,7 +4,7 @@ using Paxtor.Trimming;
 
 namespace Paxtor;
 
-/// <summary>A process class and its start arguments. Can be sent to other nodes.</summary>
+/// <summary>An actor class and its start arguments. Can be sent to other nodes.</summary>
 public sealed class ProcessSpec
 {
     private ProcessSpec([DynamicallyAccessedMembers(KeptTypes.Actor)] Type type, object?[] arguments)
@@ -13,7 +13,7 @@ public sealed class ProcessSpec
         Arguments = arguments;
     }
 
-    /// <summary>The process class.</summary>
+    /// <summary>The actor class.</summary>
     [DynamicallyAccessedMembers(KeptTypes.Actor)]
     public Type Type { get; }
 
@@ -23,16 +23,16 @@ public sealed class ProcessSpec
     /// </summary>
     public IReadOnlyList<object?> Arguments { get; }
 
-    /// <summary>Describes a process to start.</summary>
+    /// <summary>Describes an actor to start.</summary>
     /// <typeparam name="TProcess">
-    /// The class. The node on which it starts must declare it (<c>AddProcess</c>).
+    /// The class. The node on which it starts must register it (<c>AddProcess</c>).
     /// </typeparam>
     /// <param name="arguments">
     /// The start arguments, in the order of the constructor parameters that are marked with
     /// <see cref="StartArgumentAttribute"/>. The last ones can be left out if they have default values.
     /// </param>
     /// <exception cref="ContractException">
-    /// The number or the types of the arguments do not fit the constructor.
+    /// The number or the types of the arguments do not match the constructor.
     /// </exception>
     public static ProcessSpec For<[DynamicallyAccessedMembers(KeptTypes.Actor)] TProcess>(params object?[] arguments)
         where TProcess : class

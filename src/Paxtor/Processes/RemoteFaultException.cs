@@ -4,10 +4,13 @@ using Paxtor.Processes;
 namespace Paxtor;
 
 /// <summary>
-/// Stands in for an exception of another node that cannot be restored here, for example because this program lacks its
-/// type. It has that exception's message, stack trace and inner exceptions. It is only found as an
-/// <see cref="Exception.InnerException"/>.
+/// Represents an exception from another node that cannot be restored locally, with the original's message, stack trace
+/// and inner exceptions. It appears only as an <see cref="Exception.InnerException"/>.
 /// </summary>
+/// <remarks>
+/// It is used if the original's type is generic or not found, its message needs a missing property, or it exceeds
+/// 1 MiB.
+/// </remarks>
 #pragma warning disable CA1032 // Only Paxtor creates it.
 public sealed class RemoteFaultException : Exception
 #pragma warning restore CA1032

@@ -1,27 +1,29 @@
 namespace Paxtor;
 
-/// <summary>The options of the start of a process.</summary>
+/// <summary>Options for starting an actor with <see cref="IProcesses"/>.</summary>
 public sealed record StartOptions
 {
-    /// <summary>The node on which it starts, <c>name@host</c>. Default null: this node.</summary>
+    /// <summary>
+    /// The node on which to start the actor, as <c>name@host</c>. The default is null, for this node.
+    /// </summary>
     public string? Node { get; init; }
 
     /// <summary>
-    /// The local name of the process on its node. Default null: none. If another process has the name, the start fails,
-    /// and the message contains the pid of that process.
+    /// An optional local name for the actor on its node. If the name is in use, the start fails with a message that
+    /// contains its owner's pid.
     /// </summary>
     public string? Name { get; init; }
 
-    /// <summary>
-    /// Whether the process is linked to the one that starts it, from the beginning. Works only through
-    /// <see cref="ProcessContext.Processes"/>. If the start fails, the starter gets an exception and no exit. Default
-    /// false.
-    /// </summary>
+    /// <summary>Whether the new actor is linked to the starting actor from the outset. The default is false.</summary>
+    /// <remarks>
+    /// It works only through <see cref="ProcessContext.Processes"/>. If the start fails, the starting actor gets an
+    /// exception, not an exit signal.
+    /// </remarks>
     public bool Link { get; init; }
 
     /// <summary>
-    /// The longest time for the start. A process that starts later is asked to exit. Default 5 s.
-    /// <see cref="Timeout.InfiniteTimeSpan"/> sets no limit.
+    /// The timeout of the start; an actor that starts later is asked to exit. The default is 5 s, and
+    /// <see cref="Timeout.InfiniteTimeSpan"/> means no limit.
     /// </summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(5);
 }

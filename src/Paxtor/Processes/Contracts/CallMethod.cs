@@ -6,8 +6,8 @@ namespace Paxtor.Processes;
 /// <typeparam name="TContract">The contract.</typeparam>
 /// <typeparam name="TRequest">The arguments.</typeparam>
 /// <typeparam name="TResult">The result.</typeparam>
-/// <param name="contract">The contract's name between nodes.</param>
-/// <param name="name">The method's name between nodes.</param>
+/// <param name="contract">The contract's wire name.</param>
+/// <param name="name">The method's wire name.</param>
 /// <param name="takesToken">Whether the handler takes a cancellation token.</param>
 /// <param name="argumentTypes">The types of the arguments that are sent.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -10,10 +10,10 @@ public abstract class ContractDefinition
 {
     private protected ContractDefinition() { }
 
-    /// <summary>The contract's name between nodes.</summary>
+    /// <summary>The contract's wire name.</summary>
     public abstract string Name { get; }
 
-    /// <summary>All methods of the contract, with those of the interfaces that it inherits.</summary>
+    /// <summary>All methods of the contract, including inherited ones.</summary>
     public abstract IReadOnlyList<ContractMethod> Methods { get; }
 
     /// <summary>The interface.</summary>
@@ -37,7 +37,7 @@ public abstract class ContractDefinition<TContract> : ContractDefinition
 {
     internal sealed override Type Contract => typeof(TContract);
 
-    /// <summary>Makes a proxy.</summary>
+    /// <summary>Creates a proxy.</summary>
     /// <param name="endpoint">Sends the messages of the proxy.</param>
     public abstract TContract CreateProxy(ProcessEndpoint endpoint);
 

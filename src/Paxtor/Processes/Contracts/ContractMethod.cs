@@ -19,24 +19,24 @@ public abstract class ContractMethod
         Id = MethodId.Of(contract, name, kind);
     }
 
-    /// <summary>The contract's name between nodes.</summary>
+    /// <summary>The contract's wire name.</summary>
     public string Contract { get; }
 
-    /// <summary>The method's name between nodes.</summary>
+    /// <summary>The method's wire name.</summary>
     public string Name { get; }
 
     /// <summary>Whether the handler takes a cancellation token.</summary>
     public bool TakesToken { get; }
 
     /// <summary>
-    /// The number of the method between nodes. It is made of the two names and the kind of the method. So a method that
-    /// changes from a call to a one-way message is another method.
+    /// The method's wire id, derived from the contract name, method name and method kind. Changing a call to a one-way
+    /// message therefore changes the id.
     /// </summary>
     public ulong Id { get; }
 
     /// <summary>
-    /// The types of the arguments and the result. A node checks them when it declares a process class with this
-    /// contract, or else when it makes the first proxy.
+    /// The types of the arguments and the result. A node checks them when it registers an actor class with this
+    /// contract, or else when it creates the first proxy.
     /// </summary>
     public abstract IEnumerable<Type> PayloadTypes { get; }
 

@@ -3,7 +3,7 @@ using System.Reflection;
 
 namespace Paxtor.Processes;
 
-/// <summary>Finds the names of contracts between nodes. For generated code only.</summary>
+/// <summary>Resolves the wire names of contracts. For generated code only.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class ContractName
 {

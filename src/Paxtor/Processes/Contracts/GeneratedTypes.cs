@@ -26,13 +26,13 @@ public static class GeneratedTypes
     /// <param name="type">The type.</param>
     public static void Keep([DynamicallyAccessedMembers(KeptTypes.Data)] Type type) => KeptTypes.Add(type);
 
-    /// <summary>Keeps the interfaces of a collection of .NET.</summary>
+    /// <summary>Keeps the interfaces of a .NET collection type.</summary>
     /// <param name="type">The collection.</param>
     public static void KeepInterfaces(
         [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.Interfaces)] Type type
     ) => GC.KeepAlive(type);
 
-    /// <summary>Says how the source code uses a private field.</summary>
+    /// <summary>Records how the source code uses a private field.</summary>
     /// <param name="type">The type that declares it.</param>
     /// <param name="name">Its name.</param>
     /// <param name="isConstant">Whether it always has a literal value.</param>
@@ -48,7 +48,7 @@ public static class GeneratedTypes
         string[] readers
     ) => FieldUses.Add(type, name, new FieldUses(isConstant, isComputed, views, readers));
 
-    /// <summary>Says how the source code treats a stack that is read.</summary>
+    /// <summary>Records how the source code treats a deserialized stack.</summary>
     /// <param name="type">The type that is read.</param>
     /// <param name="name">The name of its member.</param>
     /// <param name="isTurned">Whether the code reverses the stack.</param>
@@ -98,9 +98,9 @@ public static class GeneratedTypes
         Instances.Add<DictionaryKeys.Of<TKey, TValue>>();
     }
 
-    /// <summary>Adds the JSON metadata of a collection, for the case that no context has it.</summary>
+    /// <summary>Adds the JSON metadata of a collection, in case no context has it.</summary>
     /// <typeparam name="T">The collection.</typeparam>
-    /// <param name="make">Makes the metadata.</param>
+    /// <param name="make">Creates the metadata.</param>
     public static void AddJson<T>(Func<JsonSerializerOptions, JsonTypeInfo<T>> make) =>
         JsonMetadata.AddPlain(typeof(T), options =>
         {
@@ -115,7 +115,7 @@ public static class GeneratedTypes
         });
 
     /// <summary>Adds a <c>JsonSerializerContext</c> of the application.</summary>
-    /// <param name="context">Returns it.</param>
+    /// <param name="context">Returns the context.</param>
     public static void AddContext(Func<IJsonTypeInfoResolver> context) => JsonMetadata.AddContext(context);
 
     /// <summary>Adds a generic contract with its type arguments.</summary>

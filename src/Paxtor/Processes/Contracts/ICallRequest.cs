@@ -15,7 +15,7 @@ public interface ICallRequest<TSelf, TContract, TResult> : IProcessRequest<TSelf
     static abstract CallMethod<TContract, TSelf, TResult> Method { get; }
 
     /// <summary>Calls the handler.</summary>
-    /// <param name="target">The object of the process.</param>
+    /// <param name="target">The actor instance.</param>
     /// <param name="cancellationToken">The token for the handler.</param>
     ValueTask<TResult> InvokeAsync(TContract target, CancellationToken cancellationToken);
 }

@@ -14,7 +14,7 @@ public interface ISendRequest<TSelf, TContract> : IProcessRequest<TSelf>
     static abstract SendMethod<TContract, TSelf> Method { get; }
 
     /// <summary>Calls the handler.</summary>
-    /// <param name="target">The object of the process.</param>
+    /// <param name="target">The actor instance.</param>
     /// <param name="cancellationToken">The token for the handler.</param>
     ValueTask InvokeAsync(TContract target, CancellationToken cancellationToken);
 }

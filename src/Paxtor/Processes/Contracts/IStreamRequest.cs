@@ -15,7 +15,7 @@ public interface IStreamRequest<TSelf, TContract, TItem> : IProcessRequest<TSelf
     static abstract StreamMethod<TContract, TSelf, TItem> Method { get; }
 
     /// <summary>Calls the handler.</summary>
-    /// <param name="target">The object of the process.</param>
+    /// <param name="target">The actor instance.</param>
     /// <param name="cancellationToken">The token for the handler.</param>
     IAsyncEnumerable<TItem> Invoke(TContract target, CancellationToken cancellationToken);
 }

@@ -43,8 +43,8 @@ public abstract class ProcessEndpoint
         where TRequest : struct, ISendRequest<TRequest, TContract>;
 
     /// <summary>
-    /// Sends a one-way message. Throws when the connection or the mailbox is full. Does nothing when the process has
-    /// ended.
+    /// Sends a one-way message. Throws when the connection or the mailbox is full. Does nothing when the actor has
+    /// exited.
     /// </summary>
     /// <typeparam name="TContract">The contract.</typeparam>
     /// <typeparam name="TRequest">The arguments.</typeparam>
@@ -53,7 +53,7 @@ public abstract class ProcessEndpoint
         where TContract : class
         where TRequest : struct, ISendRequest<TRequest, TContract>;
 
-    /// <summary>Makes a stream. The request is sent when the stream is enumerated.</summary>
+    /// <summary>Creates a stream. The request is sent when the stream is enumerated.</summary>
     /// <typeparam name="TContract">The contract.</typeparam>
     /// <typeparam name="TRequest">The arguments.</typeparam>
     /// <typeparam name="TItem">The items.</typeparam>

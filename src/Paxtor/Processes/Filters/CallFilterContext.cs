@@ -14,20 +14,20 @@ public abstract class CallFilterContext
     /// <summary>The interface through which the actor is called.</summary>
     public Type Contract => call.Contract;
 
-    /// <summary>The method of the interface, for its name and attributes.</summary>
+    /// <summary>The contract method that is called.</summary>
     public MethodInfo Method => CallAttributes.InfoOf(call.Contract, call.Method);
 
-    /// <summary>The arguments, without a cancellation token.</summary>
+    /// <summary>The arguments, excluding any cancellation token.</summary>
     public IReadOnlyList<object?> Arguments => arguments ??= call.ListArguments();
 
     /// <summary>The key of the virtual actor, as given to <see cref="INames.Get"/>. Null for other actors.</summary>
     public abstract LockKey? Key { get; }
 
-    /// <summary>The token of the call.</summary>
+    /// <summary>The call's cancellation token.</summary>
     public CancellationToken CancellationToken => call.Cancellation;
 
     /// <summary>
-    /// The result, once <see cref="InvokeAsync"/> has completed. Set it to replace the result, or to answer without
+    /// The result, once <see cref="InvokeAsync"/> has completed. Set it to replace the result, or to supply one without
     /// invoking the method. Null for a method without a result, and for a stream.
     /// </summary>
     /// <exception cref="InvalidOperationException">The method cannot return the value.</exception>
@@ -37,17 +37,15 @@ public abstract class CallFilterContext
         set => call.Result = value;
     }
 
-    /// <summary>
-    /// Runs the next filter or, after the last one, the call. For a stream it completes when the stream has ended. It
-    /// may be awaited again, for a retry.
-    /// </summary>
+    /// <summary>Invokes the next filter or, after the last one, the call itself. Call it again to retry.</summary>
+    /// <remarks>For a stream, the task completes when the stream does.</remarks>
     public async ValueTask InvokeAsync() => await NextAsync(call).ConfigureAwait(OwnContext.IsCurrent);
 
     /// <summary>Each filter gets a context of its own, so that attempts that overlap skip no filter.</summary>
     private protected abstract ValueTask NextAsync(FilteredCall call);
 }
 
-/// <summary>A call that an actor of this node is about to handle.</summary>
+/// <summary>A call that an actor on this node is about to handle.</summary>
 public sealed class IncomingCallContext : CallFilterContext
 {
     private readonly IIncomingCallFilter[] filters;

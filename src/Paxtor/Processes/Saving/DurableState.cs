@@ -3,19 +3,35 @@ using Paxtor.State;
 namespace Paxtor;
 
 /// <summary>
-/// The state of a named process that is there again when the process starts elsewhere. Inject it into the constructor
-/// of the process class. Only the code of the process may use it, while it handles a message. A service that
-/// <c>AddClusterSingleton</c> has added can have a state in the same way.
+/// The persistent state of a virtual actor or singleton, which survives deactivation, failover and cluster restarts.
 /// </summary>
 /// <remarks>
-/// <para>A save commits only while the process has its name. So when the next process of the name has started, no late
-/// save of this one can change what it has read.</para>
-/// <para>In a test, <c>new Cart(new DurableState&lt;CartState&gt;())</c> keeps the state in memory.</para>
-/// <para>A method that throws keeps what it has already saved. If it does not catch the exception of a rejected save,
-/// its caller gets a <c>CallFaultedException</c>.</para>
+/// <para>Inject it into the constructor. An actor may use it only from its own code, while it handles a message, and
+/// its class needs a name in <see cref="ProcessAttribute"/>. In a unit test, <c>new DurableState&lt;T&gt;()</c> keeps
+/// the state in memory.</para>
+/// <para>Saves are fenced: they commit only while the activation owns its key, so a late save cannot change what the
+/// next activation has read. A stored state that cannot be read fails the activation.</para>
+/// <para>An exception in a method does not roll back its earlier saves. Unless the method catches the exception of a
+/// failed save, its caller gets a <see cref="CallFaultedException"/>.</para>
 /// </remarks>
+/// <example>
+/// <code>
+/// [Process("cart.v1")]
+/// public sealed class Cart(DurableState&lt;CartState&gt; state) : ICart
+/// {
+///     public async ValueTask&lt;int&gt; AddAsync(string item)
+///     {
+///         CartState next = new((state.Value?.Items ?? []).Add(item));
+///         await state.SaveAsync(next);
+///         return next.Items.Count;
+///     }
+/// }
+///
+/// public sealed record CartState(ImmutableList&lt;string&gt; Items);
+/// </code>
+/// </example>
 /// <typeparam name="T">
-/// The type of the state. Use a record that cannot be changed in place: <see cref="Value"/> must be what was saved.
+/// The type of the state. Use an immutable type, so that <see cref="Value"/> never shows unsaved changes.
 /// </typeparam>
 public sealed class DurableState<T>
 {
@@ -34,10 +50,10 @@ public sealed class DurableState<T>
     /// <summary>The reminders of a state that is kept in memory. Null until one is set.</summary>
     private Dictionary<string, Schedule>? schedules;
 
-    /// <summary>Makes a state that is kept in memory, for tests.</summary>
+    /// <summary>Creates an empty in-memory state, for unit tests.</summary>
     public DurableState() { }
 
-    /// <summary>Makes a state that is kept in memory and has a value, for tests.</summary>
+    /// <summary>Creates an in-memory state with an initial value, for unit tests.</summary>
     /// <param name="value">The value.</param>
     public DurableState(T value) => saved = new Saved(value);
 
@@ -51,49 +67,56 @@ public sealed class DurableState<T>
     }
 
     /// <summary>
-    /// The state as it was last saved. It is on the disks of a majority of the voters. The default value of the type
-    /// (null for a record) when there is none.
+    /// The last saved state, or the type's default value if there is none. It changes only once a quorum of voters, or
+    /// the database, has the new state on disk.
     /// </summary>
     public T? Value => saved is { } now ? now.Value : default;
 
-    /// <summary>Whether there is a state.</summary>
+    /// <summary>Whether a saved state exists.</summary>
     public bool HasValue => saved is not null;
 
     /// <summary>
-    /// Saves a new state. When the returned task has completed, the state is durable, and <see cref="Value"/> returns
-    /// it. Await it before the handler returns. If it throws, nothing is saved, except when the process ends.
+    /// Saves a new state. When the task completes, the state is durable and <see cref="Value"/> returns it.
     /// </summary>
+    /// <remarks>
+    /// Await it before the actor's method returns. If it throws, nothing is saved, except when the actor exits with the
+    /// outcome unknown.
+    /// </remarks>
     /// <param name="next">The new state.</param>
     /// <exception cref="QuorumUnavailableException">There was no quorum for 2 s. Nothing is saved.</exception>
     /// <exception cref="StateStoreException">
-    /// The <see cref="NameOptions.StateStore"/> has refused the save for 2 s, or could not be reached. Nothing is
+    /// The <see cref="NameOptions.StateStore"/> has rejected the save for 2 s, or could not be reached. Nothing is
     /// saved.
     /// </exception>
     /// <exception cref="LimitReachedException">
     /// The state is larger than <see cref="NameOptions.MaxStateBytes"/>, or the store is full. Nothing is saved.
     /// </exception>
     /// <exception cref="ContractException">
-    /// The state would not be read back as it is. The message names the member. Nothing is saved.
+    /// The state would not deserialize to an equal value. The message names the member. Nothing is saved.
     /// </exception>
     /// <exception cref="AccessDeniedException">
-    /// The credential of the node does not allow it, or the leader is a voter with an older version. Nothing is saved.
+    /// The node's credential does not allow the save, or the leader runs an older version. Nothing is saved.
     /// </exception>
     /// <exception cref="CallInterruptedException">
-    /// The process has lost its name, or could not learn for 10 s whether the state is saved. It ends. Its next start
-    /// reads what was saved.
+    /// The activation has lost its key, or the outcome is still unknown after 10 s. The actor exits, and its next
+    /// activation reads whichever state was stored.
     /// </exception>
     /// <exception cref="InvalidOperationException">
-    /// Another save of this state is not finished, or a method that streams has called. The save would undo others.
+    /// Another save is in progress, or the caller is a stream method or an <see cref="AlwaysInterleaveAttribute"/>
+    /// method.
     /// </exception>
     public ValueTask SaveAsync(T next) => SaveAsync(next, null);
 
     /// <summary>
-    /// Saves a new state, and marks a reminder as handled in the same transaction. So the effect of the reminder on the
-    /// state happens exactly once. With a <see cref="NameOptions.StateStore"/>, the reminder may come again: save its
-    /// due time with the state. See <see cref="SaveAsync(T)"/> for the exceptions.
+    /// Saves a new state and marks a reminder as handled in the same transaction, which makes the reminder's effect on
+    /// the state exactly-once.
     /// </summary>
+    /// <remarks>
+    /// With a <see cref="NameOptions.StateStore"/>, the reminder may be delivered again, so save its due time with the
+    /// state. See <see cref="SaveAsync(T)"/> for the exceptions.
+    /// </remarks>
     /// <param name="next">The new state.</param>
-    /// <param name="reminder">The reminder that <see cref="IReminderHandler.OnReminderAsync"/> has got.</param>
+    /// <param name="reminder">The reminder that was passed to <see cref="IReminderHandler.OnReminderAsync"/>.</param>
     public ValueTask SaveAsync(T next, Reminder? reminder)
     {
         ArgumentNullException.ThrowIfNull(next);
@@ -101,13 +124,14 @@ public sealed class DurableState<T>
     }
 
     /// <summary>
-    /// Saves a new state, and sets or removes reminders in the same transaction: either all of it is stored, or none.
-    /// See <see cref="SaveAsync(T)"/> for further exceptions.
+    /// Saves a new state and sets or removes reminders in one transaction. See <see cref="SaveAsync(T)"/> for further
+    /// exceptions.
     /// </summary>
     /// <remarks>
-    /// With a <see cref="NameOptions.StateStore"/> there is no common transaction. Reminders are then set before the
+    /// With a <see cref="NameOptions.StateStore"/> there is no shared transaction. Reminders are then set before the
     /// save and removed after it, so the new state never lacks its reminders. But after a crash, the old state may have
-    /// the reminders that were set, and the new one those that were to be removed.
+    /// the reminders that were set, and the new one those that were to be removed, so check the state in the handler. A
+    /// rejected save restores the reminders.
     /// </remarks>
     /// <param name="next">The new state.</param>
     /// <param name="changes">The changes, which are applied in order.</param>
@@ -121,12 +145,14 @@ public sealed class DurableState<T>
     }
 
     /// <summary>
-    /// Waits for earlier saves, computes the next state from the saved one, and saves it. So methods that interleave
-    /// can change the state without losing each other's changes. <see cref="SaveAsync(T)"/> describes the exceptions.
+    /// Waits for earlier saves, then computes and saves the next state, so that interleaved methods do not overwrite
+    /// each other's changes. See <see cref="SaveAsync(T)"/> for the exceptions.
     /// </summary>
-    /// <param name="update">Makes the next state from the saved one. If it throws, nothing is saved.</param>
+    /// <param name="update">
+    /// Computes the next state, which must not be null, from the saved one. If it throws, nothing is saved.
+    /// </param>
     /// <param name="changes">Changes of reminders, as for <see cref="SaveWithRemindersAsync"/>.</param>
-    /// <returns>The state that it has saved.</returns>
+    /// <returns>The saved state.</returns>
     public async ValueTask<T> UpdateAsync(Func<T?, T> update, params ReminderChange[] changes)
     {
         ArgumentNullException.ThrowIfNull(update);
@@ -145,8 +171,8 @@ public sealed class DurableState<T>
     }
 
     /// <summary>
-    /// Returns the schedules of the reminders by name. In a unit test, it shows what the saves have set.
-    /// <c>ProcessContext.GetReminders</c> has the due times too.
+    /// Returns the schedules of the reminders by name, for example to check them in a unit test. For their due times,
+    /// use <see cref="ProcessContext.GetReminders"/>.
     /// </summary>
     public IReadOnlyDictionary<string, Schedule> GetReminderSchedules()
     {
@@ -156,9 +182,7 @@ public sealed class DurableState<T>
         return all;
     }
 
-    /// <summary>
-    /// Deletes the state and the reminders of the process. <see cref="SaveAsync(T)"/> describes the exceptions.
-    /// </summary>
+    /// <summary>Deletes the state and all reminders. See <see cref="SaveAsync(T)"/> for the exceptions.</summary>
     public ValueTask DeleteAsync() => ChangeAsync(null, null);
 
     /// <summary>Another thread reads them, perhaps after the caller has reused its array.</summary>

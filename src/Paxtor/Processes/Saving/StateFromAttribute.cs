@@ -1,19 +1,23 @@
 namespace Paxtor;
 
 /// <summary>
-/// Says how to read the states that older versions of a program have saved as another type. The type that has the
-/// attribute needs a public static method <c>From</c>, which makes it of the old type.
+/// Migrates states that were saved as an older type. The annotated type needs a public static <c>From</c> method that
+/// converts the old type.
 /// </summary>
 /// <example>
 /// <code>
-/// [StateFrom(typeof(OldCart), LastVersion = 1)]
-/// public sealed record Cart(ImmutableDictionary&lt;string, Item&gt; Items)
+/// public sealed record CartState(ImmutableList&lt;string&gt; Items);
+///
+/// // The actor's class has [Process("cart.v1", StateVersion = 1)].
+/// [StateFrom(typeof(CartState), LastVersion = 0)]
+/// public sealed record CountedCartState(ImmutableDictionary&lt;string, int&gt; Counts)
 /// {
-///     public static Cart From(OldCart old) => new(…);
+///     public static CountedCartState From(CartState old) =&gt;
+///         new(old.Items.CountBy(i =&gt; i).ToImmutableDictionary());
 /// }
 /// </code>
 /// </example>
-/// <param name="type">The old type. It can have this attribute too, for a still older one.</param>
+/// <param name="type">The old type, which can have this attribute too, to chain migrations.</param>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Struct, Inherited = false)]
 public sealed class StateFromAttribute(Type type) : Attribute
 {
@@ -21,8 +25,8 @@ public sealed class StateFromAttribute(Type type) : Attribute
     public Type Type { get; } = type;
 
     /// <summary>
-    /// The last <see cref="ProcessAttribute.StateVersion"/> with which states were saved as the old type. The process
-    /// class needs a greater one.
+    /// The last <see cref="ProcessAttribute.StateVersion"/> that saved the old type; the actor class needs a higher
+    /// one. The default is 0.
     /// </summary>
     public int LastVersion { get; set; }
 }

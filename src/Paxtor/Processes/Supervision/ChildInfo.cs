@@ -2,13 +2,12 @@ using Paxtor.Processes;
 
 namespace Paxtor;
 
-/// <summary>The state of a child of a <see cref="Supervisor"/> at one moment.</summary>
+/// <summary>A snapshot of one child of a <see cref="Supervisor"/>.</summary>
 /// <param name="Key">The child's key.</param>
 /// <param name="Pid">
-/// The child's process. Null when it has none, because it was terminated, has finished, had nothing to do, or waits for
-/// its restart.
+/// The child's pid, or null if it was terminated, has completed, exited normally while starting, or awaits a restart.
 /// </param>
-/// <param name="IsRestarting">Whether the last restart failed and will be tried again.</param>
+/// <param name="IsRestarting">Whether the last restart failed and will be retried.</param>
 /// <param name="Restart">When the child is restarted.</param>
 /// <param name="IsSupervisor">Whether the child is a supervisor.</param>
 public sealed record ChildInfo(string Key, Pid? Pid, bool IsRestarting, Restart Restart, bool IsSupervisor)

@@ -4,8 +4,8 @@ using Paxtor.Processes;
 namespace Paxtor;
 
 /// <summary>
-/// Describes a child of a <see cref="Supervisor"/>: how it starts, when it is restarted, and how it is stopped. A child
-/// that is a process class can be sent to a supervisor on another node. A child that is a delegate cannot.
+/// Describes how a <see cref="Supervisor"/> starts, restarts and stops a child. It can be sent to another node if the
+/// child is an actor class, but not if it is a delegate.
 /// </summary>
 public sealed record ChildSpec : IBuiltInPayload<ChildSpec>
 {
@@ -21,30 +21,30 @@ public sealed record ChildSpec : IBuiltInPayload<ChildSpec>
     /// <summary>The child's key, unique in its supervisor.</summary>
     public string Key { get; }
 
-    /// <summary>The process class and its arguments. Null for a child that is a delegate.</summary>
+    /// <summary>The actor class and its arguments. Null for a child that is a delegate.</summary>
     public ProcessSpec? Process { get; private init; }
 
-    /// <summary>The work of a child that is one piece of work. Otherwise null.</summary>
+    /// <summary>The delegate that runs as the child's body, or null for other kinds of child.</summary>
     public Func<ProcessContext, CancellationToken, Task>? Body { get; private init; }
 
-    /// <summary>Starts a child that is started by code. Otherwise null.</summary>
+    /// <summary>The delegate that starts a child created with <see cref="StartedBy"/>; otherwise null.</summary>
     public Func<ProcessContext, CancellationToken, ValueTask<StartAnswer>>? Starter { get; private init; }
 
-    /// <summary>A local name for the process. Cannot be used with a <see cref="Starter"/>. Default none.</summary>
+    /// <summary>An optional local name for the child. It cannot be combined with a <see cref="Starter"/>.</summary>
     public string? Name { get; init; }
 
-    /// <summary>When the child is restarted. Default <see cref="Restart.Permanent"/>.</summary>
+    /// <summary>When the child is restarted. The default is <see cref="Restart.Permanent"/>.</summary>
     public Restart Restart { get; init; }
 
     /// <summary>
-    /// The longest time that the child has to end after it was asked to (<see cref="ExitReason.Shutdown"/>). Then it is
-    /// killed. <see cref="TimeSpan.Zero"/> kills it at once. <see cref="Timeout.InfiniteTimeSpan"/> never kills it.
-    /// Default null: 5 s for a worker, no limit for a supervisor.
+    /// How long the child has to exit after <see cref="ExitReason.Shutdown"/> before it is killed, from zero to 49
+    /// days, or <see cref="Timeout.InfiniteTimeSpan"/>. The default is null, which means 5 s for a worker and no limit
+    /// for a supervisor.
     /// </summary>
     public TimeSpan? Shutdown { get; init; }
 
     /// <summary>
-    /// Whether the child is a supervisor. Default: whether its class derives from <see cref="Supervisor"/>.
+    /// Whether the child is a supervisor. By default, it is true for <see cref="Supervisor"/> and derived classes.
     /// </summary>
     public bool IsSupervisor { get; init; }
 
@@ -54,31 +54,31 @@ public sealed record ChildSpec : IBuiltInPayload<ChildSpec>
     /// <summary>Whether the child is a delegate of this program.</summary>
     internal bool IsCode => Process is null;
 
-    /// <summary>Makes a child that is a process of a declared class.</summary>
+    /// <summary>Describes a child that is an actor of a registered class.</summary>
     /// <param name="key">The child's key.</param>
-    /// <param name="process">The process class and its arguments.</param>
+    /// <param name="process">The actor class and its arguments.</param>
     public static ChildSpec Of(string key, ProcessSpec process)
     {
         ArgumentNullException.ThrowIfNull(process);
         return new(key) { Process = process, IsSupervisor = typeof(Supervisor).IsAssignableFrom(process.Type) };
     }
 
-    /// <summary>Makes a child that does one piece of work. Its process ends when the work returns or throws.</summary>
+    /// <summary>Describes a child that runs a delegate, and exits when the delegate returns or throws.</summary>
     /// <param name="key">The child's key.</param>
-    /// <param name="body">The work.</param>
+    /// <param name="body">The delegate to run.</param>
     public static ChildSpec Of(string key, Func<ProcessContext, CancellationToken, Task> body)
     {
         ArgumentNullException.ThrowIfNull(body);
         return new(key) { Body = body };
     }
 
-    /// <summary>
-    /// Makes a child that is started by code, which runs in the supervisor's process. The code must link the process to
-    /// the supervisor: start it through <see cref="ProcessContext.Processes"/> with <see cref="StartOptions.Link"/>. If
-    /// the code throws, the start has failed.
-    /// </summary>
+    /// <summary>Describes a child that is started by a delegate, which runs inside the supervisor.</summary>
+    /// <remarks>
+    /// The delegate must link the child to the supervisor: start it through <see cref="ProcessContext.Processes"/> with
+    /// <see cref="StartOptions.Link"/>. If the delegate throws, the start fails.
+    /// </remarks>
     /// <param name="key">The child's key.</param>
-    /// <param name="starter">Starts the process. Its argument is the supervisor's context.</param>
+    /// <param name="starter">Starts the actor. Its argument is the supervisor's context.</param>
     public static ChildSpec StartedBy(
         string key,
         Func<ProcessContext, CancellationToken, ValueTask<StartAnswer>> starter

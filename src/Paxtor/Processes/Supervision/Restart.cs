@@ -1,17 +1,17 @@
 namespace Paxtor;
 
-/// <summary>When a child is restarted by its <see cref="Supervisor"/>.</summary>
+/// <summary>Specifies when a <see cref="Supervisor"/> restarts a child.</summary>
 public enum Restart
 {
-    /// <summary>Always, also after a normal exit.</summary>
+    /// <summary>The child is always restarted, even after a normal exit.</summary>
     Permanent = 0,
 
     /// <summary>
-    /// After a failure, when <see cref="ExitReason.IsOrderly"/> is false. After an orderly exit the supervisor keeps
-    /// the child without a process, and it can be restarted by a call.
+    /// The child is restarted only after a failure, when <see cref="ExitReason.IsOrderly"/> is false. Otherwise it
+    /// stays stopped, and <see cref="ISupervisor.RestartChildAsync"/> can restart it.
     /// </summary>
     Transient = 1,
 
-    /// <summary>Never, not even together with others. The supervisor removes the child when it has ended.</summary>
+    /// <summary>The child is never restarted, not even with its siblings, and is removed when it exits.</summary>
     Temporary = 2,
 }

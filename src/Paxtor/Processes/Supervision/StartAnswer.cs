@@ -2,7 +2,7 @@ using Paxtor.Processes;
 
 namespace Paxtor;
 
-/// <summary>The result of the start of a child.</summary>
+/// <summary>The result of starting a supervisor's child.</summary>
 public sealed record StartAnswer : IBuiltInPayload<StartAnswer>
 {
     private StartAnswer(StartAnswerKind kind, Pid? pid = null, string? info = null, ExitReason? reason = null)
@@ -13,16 +13,16 @@ public sealed record StartAnswer : IBuiltInPayload<StartAnswer>
         Reason = reason;
     }
 
-    /// <summary>The child had nothing to do: it ended normally while it started. There is no process.</summary>
+    /// <summary>The result for a child that exited normally while starting, like <c>ignore</c> in OTP.</summary>
     public static StartAnswer Ignored { get; } = new(StartAnswerKind.Ignored);
 
     /// <summary>The kind of the result.</summary>
     public StartAnswerKind Kind { get; }
 
-    /// <summary>The process, when it has started or had already run. Otherwise null.</summary>
+    /// <summary>The child's pid, if it started or was already running; otherwise null.</summary>
     public Pid? Pid { get; }
 
-    /// <summary>A text from the code that started the child, or about the error. Null for none.</summary>
+    /// <summary>Details from the code that started the child, or about the error; null if there are none.</summary>
     public string? Info { get; }
 
     /// <summary>
@@ -31,18 +31,18 @@ public sealed record StartAnswer : IBuiltInPayload<StartAnswer>
     /// </summary>
     public ExitReason? Reason { get; }
 
-    /// <summary>The child has started.</summary>
+    /// <summary>Creates the result for a child that has started.</summary>
     /// <param name="pid">The pid of the child.</param>
-    /// <param name="info">A text for the caller, or null.</param>
+    /// <param name="info">Details for the caller, or null.</param>
     public static StartAnswer Started(Pid pid, string? info = null) => new(StartAnswerKind.Started, Some(pid), info);
 
-    /// <summary>The child had already started.</summary>
+    /// <summary>Creates the result for a child that was already running.</summary>
     /// <param name="pid">The pid of the child.</param>
     public static StartAnswer AlreadyStarted(Pid pid) => new(StartAnswerKind.AlreadyStarted, Some(pid));
 
-    /// <summary>The child did not start.</summary>
-    /// <param name="reason">Why.</param>
-    /// <param name="info">A text for the caller, or null.</param>
+    /// <summary>Creates the result for a child that failed to start.</summary>
+    /// <param name="reason">The exit reason.</param>
+    /// <param name="info">Details for the caller, or null.</param>
     public static StartAnswer Failed(ExitReason reason, string? info = null)
     {
         ArgumentNullException.ThrowIfNull(reason);

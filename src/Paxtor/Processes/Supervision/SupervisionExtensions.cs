@@ -2,23 +2,22 @@ using Paxtor.Processes;
 
 namespace Paxtor;
 
-/// <summary>Controls supervisors from code that is not a process.</summary>
+/// <summary>Extension methods for controlling supervisors from outside an actor.</summary>
 public static class SupervisionExtensions
 {
     /// <summary>
-    /// Runs code in the process of a supervisor of this node, between its messages. Processes that the code links are
-    /// linked to the supervisor, and locks that it acquires belong to the supervisor. The supervisor does nothing else
-    /// while the code runs, so the code must not call the same supervisor.
+    /// Runs a delegate inside a local supervisor, which owns any links and locks that the delegate creates.
     /// </summary>
+    /// <remarks>The supervisor handles no messages meanwhile, so the delegate must not call it.</remarks>
     /// <typeparam name="T">The type of the result.</typeparam>
-    /// <param name="processes">The processes.</param>
+    /// <param name="processes">The node's actor API.</param>
     /// <param name="supervisor">The supervisor.</param>
-    /// <param name="code">The code; its argument is the supervisor's context.</param>
-    /// <param name="options">The longest time for the call. Null for the default.</param>
-    /// <param name="cancellationToken">Ends the wait. Code that has not begun does not run.</param>
-    /// <exception cref="ArgumentException">The supervisor runs on another node. Code cannot be sent there.</exception>
+    /// <param name="code">The delegate, which receives the supervisor's context.</param>
+    /// <param name="options">The call options, or null for the defaults.</param>
+    /// <param name="cancellationToken">Cancels the wait, and skips the delegate if it has not started.</param>
+    /// <exception cref="ArgumentException">The supervisor runs on another node.</exception>
     /// <exception cref="ProcessNotFoundException">The supervisor does not exist.</exception>
-    /// <exception cref="CallFaultedException">The code threw.</exception>
+    /// <exception cref="CallFaultedException">The delegate threw.</exception>
     public static async ValueTask<T> RunInSupervisorAsync<T>(
         this IProcesses processes,
         ProcessRef supervisor,
@@ -43,16 +42,16 @@ public static class SupervisionExtensions
     }
 
     /// <summary>
-    /// Starts a child under a supervisor, as <see cref="ISupervisor.StartChildAsync"/> does. Under a supervisor of this
+    /// Starts a child under a supervisor, as <see cref="ISupervisor.StartChildAsync"/> does. Under a supervisor on this
     /// node, the child can also be a delegate.
     /// </summary>
-    /// <param name="processes">The processes.</param>
+    /// <param name="processes">The node's actor API.</param>
     /// <param name="supervisor">The supervisor.</param>
     /// <param name="child">The child.</param>
-    /// <param name="options">The longest time for the call. Null for the default.</param>
-    /// <param name="cancellationToken">Ends the wait. The child may have started.</param>
+    /// <param name="options">The call options, or null for the defaults.</param>
+    /// <param name="cancellationToken">Cancels the wait. The child may have started.</param>
     /// <exception cref="ArgumentException">
-    /// The child is a delegate and the supervisor runs on another node, or the child cannot work.
+    /// The child is a delegate and the supervisor runs on another node, or the child's specification is invalid.
     /// </exception>
     public static async ValueTask<StartAnswer> StartChildAsync(
         this IProcesses processes,
@@ -84,19 +83,20 @@ public static class SupervisionExtensions
     }
 
     /// <summary>Starts a child on every node that has a session, under the supervisor with a given name.</summary>
-    /// <param name="processes">The processes.</param>
+    /// <param name="processes">The node's actor API.</param>
     /// <param name="supervisor">The local name of the supervisor on each node.</param>
-    /// <param name="child">The child. It must be a process class.</param>
-    /// <param name="except">The nodes on which the child is not started, <c>name@host</c>. Null for none.</param>
-    /// <param name="options">The longest time for each node. Null for the default.</param>
-    /// <param name="cancellationToken">Ends the wait. The child may have started on some nodes.</param>
+    /// <param name="child">The child. It must be an actor class.</param>
+    /// <param name="except">The nodes to skip, as <c>name@host</c>, or null for none.</param>
+    /// <param name="options">The call options for each node, or null for the defaults.</param>
+    /// <param name="cancellationToken">Cancels the wait. The child may have started on some nodes.</param>
     /// <returns>
-    /// The answer of each node, in the order of their names. A node without such a supervisor answers with
+    /// The result from each node, ordered by node name. A node without that supervisor returns
     /// <see cref="ExitReason.NoProcess"/>.
     /// </returns>
     /// <exception cref="ArgumentException">The child is a delegate, which cannot be sent.</exception>
     /// <exception cref="QuorumUnavailableException">
-    /// This node has never reached a quorum, nor does it within the timeout, so it does not know the other nodes.
+    /// This node has never reached a quorum and does not reach one within the timeout, so it does not know the other
+    /// nodes.
     /// </exception>
     public static async Task<IReadOnlyList<NodeStartAnswer>> StartChildOnNodesAsync(
         this IProcesses processes,

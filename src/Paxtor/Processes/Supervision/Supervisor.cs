@@ -3,34 +3,32 @@ using Paxtor.Processes;
 
 namespace Paxtor;
 
-/// <summary>
-/// A process that starts other processes, its children, and restarts them when they end. It behaves as a supervisor of
-/// OTP does. Every node declares this class. Start one by <c>ProcessSpec.For&lt;Supervisor&gt;(new SupervisorSpec { …
-/// })</c>, derive a class that makes its own <see cref="SupervisorSpec"/>, or let the host start one
-/// (<c>services.AddSupervisor</c>). Callers use <see cref="ISupervisor"/> and <see cref="SupervisionExtensions"/>.
-/// </summary>
+/// <summary>An actor that starts child actors and restarts them when they exit, like an OTP supervisor.</summary>
 /// <remarks>
-/// <para>The supervisor starts its children in order and is linked to each. If a child fails to start, the supervisor
-/// stops those before it and does not start. When the supervisor ends, it stops its children in reverse order, each
-/// within its time, and only then reports its own exit. When it is killed, its children are killed. It ends when its
-/// parent (<see cref="ProcessContext.Parent"/>) ends or asks it to, and when code that is not a process asks it to
-/// (<see cref="IProcesses.Exit"/>). Exits of other processes do not end it.</para>
-/// <para>A restart that fails counts as a restart and is tried again. A new process of a child starts only when the old
-/// one has ended: its handler has returned, and its locks are released. The supervisor waits for that as long as it
-/// takes.</para>
-/// <para>When the node shuts down, the supervisor has a quarter of <c>Paxtor:StopTimeout</c> to stop its children in
-/// order, whatever their <c>Shutdown</c> is. Then all actors are asked to exit, and after half of it they are
-/// killed.</para>
+/// <para>Every node registers this class. Start one with <c>AddSupervisor</c> or
+/// <c>ProcessSpec.For&lt;Supervisor&gt;(spec)</c>, or derive a class that supplies its own
+/// <see cref="SupervisorSpec"/>. Control it through <see cref="ISupervisor"/> and
+/// <see cref="SupervisionExtensions"/>.</para>
+/// <para>The supervisor starts its children in order, without a timeout, and links to each. If one fails to start, it
+/// stops the earlier ones and fails to start itself. On exit, it stops its children in reverse order, each within its
+/// shutdown timeout, before it reports its own exit. If it is killed, so are its children.</para>
+/// <para>It exits when its <see cref="ProcessContext.Parent"/> exits or asks it to, or when code outside an actor calls
+/// <see cref="IProcesses.Exit"/>. Exit signals from other actors do not stop it.</para>
+/// <para>A failed restart counts as a restart and is retried. A replacement starts only after the old child's method
+/// has returned and its locks are released, however long that takes.</para>
+/// <para>In a graceful shutdown, the supervisor has a quarter of <c>Paxtor:StopTimeout</c> to stop its children,
+/// regardless of <see cref="ChildSpec.Shutdown"/>. Then all actors are asked to exit, and after half of that timeout
+/// they are killed.</para>
 /// </remarks>
 public class Supervisor : ISupervisor, ISupervisorControl, IExitHandler, IProcessStart, IProcessStop, IAsyncDisposable
 {
     private readonly SupervisorLogic supervision;
     private bool isStopped;
 
-    /// <summary>Called by the node when it starts the supervisor.</summary>
-    /// <param name="spec">The children and the rules for their restarts.</param>
-    /// <param name="context">The context of the supervisor's process.</param>
-    /// <exception cref="ArgumentException">The spec cannot work.</exception>
+    /// <summary>Initializes the supervisor. The node calls this constructor when it starts the actor.</summary>
+    /// <param name="spec">The children and the restart policy.</param>
+    /// <param name="context">The supervisor's context.</param>
+    /// <exception cref="ArgumentException">The specification is invalid.</exception>
     public Supervisor([StartArgument] SupervisorSpec spec, ProcessContext context)
     {
         ArgumentNullException.ThrowIfNull(spec);
@@ -41,7 +39,7 @@ public class Supervisor : ISupervisor, ISupervisorControl, IExitHandler, IProces
         supervision = new SupervisorLogic(spec, context);
     }
 
-    /// <summary>The context of the supervisor's process.</summary>
+    /// <summary>The supervisor's context.</summary>
     protected ProcessContext Context { get; }
 
     ValueTask IProcessStart.OnStartAsync(CancellationToken cancellationToken) => supervision.BeginAsync();

@@ -2,24 +2,43 @@ using Paxtor.Processes;
 
 namespace Paxtor;
 
-/// <summary>The children of a <see cref="Supervisor"/>, and the rules for their restarts.</summary>
+/// <summary>Describes the children and the restart policy of a <see cref="Supervisor"/>.</summary>
+/// <example>
+/// <code>
+/// builder.Services.AddProcess&lt;Cart&gt;();
+/// builder.Services.AddSupervisor("shop", new SupervisorSpec
+/// {
+///     Strategy = SupervisionStrategy.RestForOne,
+///     Children =
+///     [
+///         ChildSpec.Of("cart", ProcessSpec.For&lt;Cart&gt;()),
+///         ChildSpec.Of("sweeper", async (context, token) =&gt; await feed.SweepAsync(token))
+///             with { Restart = Restart.Transient },
+///     ],
+/// });
+/// </code>
+/// </example>
 public sealed record SupervisorSpec : IBuiltInPayload<SupervisorSpec>
 {
     /// <summary>
-    /// Which children are restarted when one has ended. Default <see cref="SupervisionStrategy.OneForOne"/>.
+    /// Which children are restarted when one has exited. The default is <see cref="SupervisionStrategy.OneForOne"/>.
     /// </summary>
     public SupervisionStrategy Strategy { get; init; }
 
     /// <summary>
-    /// The most restarts within <see cref="Within"/>. After one more, the supervisor stops its children and exits with
-    /// <see cref="ExitReason.Shutdown"/>. Default 3.
+    /// The maximum number of restarts in the <see cref="Within"/> window: 0 or more. The default is 3.
     /// </summary>
+    /// <remarks>
+    /// Beyond it, the supervisor stops its children and exits with <see cref="ExitReason.Shutdown"/>.
+    /// </remarks>
     public int MaxRestarts { get; init; } = 3;
 
-    /// <summary>The span of time of <see cref="MaxRestarts"/>, by the clock of the node. Default 5 s.</summary>
+    /// <summary>
+    /// The time window for <see cref="MaxRestarts"/>, by the node's clock: greater than zero. The default is 5 s.
+    /// </summary>
     public TimeSpan Within { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The children that the supervisor starts first, in this order. Default none.</summary>
+    /// <summary>The initial children, in start order and with unique keys. The default is none.</summary>
     public IReadOnlyList<ChildSpec> Children { get; init; } = [];
 
     /// <exception cref="ArgumentException">The spec cannot work.</exception>

@@ -5,10 +5,10 @@ using Paxtor.Trimming;
 namespace Paxtor.Processes;
 
 /// <summary>Tells the runtime which class describes a contract. For generated code only.</summary>
-/// <param name="contract">The interface. An open type when it is generic.</param>
+/// <param name="contract">The interface, as an open type if it is generic.</param>
 /// <param name="definition">
-/// The class, derived from <see cref="ContractDefinition{TContract}"/>, with a constructor without parameters. An open
-/// type with the same type parameters when the interface is generic.
+/// The class, derived from <see cref="ContractDefinition{TContract}"/>, with a parameterless constructor. An open type
+/// with the same type parameters when the interface is generic.
 /// </param>
 [AttributeUsage(AttributeTargets.Assembly, AllowMultiple = true)]
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -1,48 +1,66 @@
 namespace Paxtor;
 
-/// <summary>Sets options of a process class. It is optional.</summary>
+/// <summary>
+/// Sets the wire name and options of an actor class. It is optional, unless the class has a
+/// <see cref="DurableState{T}"/>.
+/// </summary>
 /// <param name="name">
-/// The name of the class between nodes. Null for its full name. Set it before you rename the class.
+/// The wire name, which identifies the class between nodes and in the store, or null for its full name. An explicit
+/// name lets you rename the class.
 /// </param>
 [AttributeUsage(AttributeTargets.Class, Inherited = false)]
 public sealed class ProcessAttribute(string? name = null) : Attribute
 {
-    /// <summary>The name of the class between nodes. Null for its full name.</summary>
+    /// <summary>The wire name of the class, or null for its full name.</summary>
     public string? Name { get; } = name;
 
-    /// <summary>
-    /// Whether an exception of a call's handler also ends the process, as in OTP. The caller gets the exception first.
-    /// Default false: only the caller gets it. An exception of a one-way message, a timer, or a handler of exits and
-    /// monitors always ends the process. The cancellation of a call by its caller or its timeout never does.
-    /// </summary>
+    /// <summary>Whether an exception in a call also makes the actor exit, as in OTP. The default is false.</summary>
+    /// <remarks>
+    /// The caller receives the exception first. An exception in a one-way message, timer, exit handler or monitor
+    /// handler always makes the actor exit. A cancellation by the caller or its timeout never does.
+    /// </remarks>
     public bool ExitOnFault { get; set; }
 
     /// <summary>
-    /// Whether the actor begins its next call, message, timer or reminder whenever a method awaits. Its code still runs
-    /// on one thread at a time, unless it uses <c>ConfigureAwait(false)</c>. Change its state with
-    /// <see cref="DurableState{T}.UpdateAsync"/>. Default false.
+    /// Whether the actor starts its next call, message, timer or reminder whenever a method awaits. The default is
+    /// false.
     /// </summary>
+    /// <remarks>
+    /// <para>The actor's code still runs on one thread at a time, unless it uses <c>ConfigureAwait(false)</c>. Change
+    /// its state with <see cref="DurableState{T}.UpdateAsync"/>. Its methods share the actor's locks, so a lock does
+    /// not keep them apart.</para>
+    /// <para>Up to 16,384 methods, with 64 MiB of arguments, run at once; further messages wait, except reentrant
+    /// calls. <see cref="ProcessContext.Exit"/> cancels <see cref="ProcessContext.Stopping"/> immediately, but the
+    /// tokens of running calls only after 10 s.</para>
+    /// </remarks>
     public bool FullyInterleaved { get; set; }
 
     /// <summary>
-    /// The most messages that may wait in the mailbox. More are refused with a <see cref="LimitReachedException"/>.
-    /// Default 1,000,000.
+    /// The maximum number of messages in the mailbox; further ones are rejected with a
+    /// <see cref="LimitReachedException"/>. The default is 1,000,000.
     /// </summary>
     /// <remarks>
-    /// A one-way message from another node is dropped and logged at this limit, and its sender is not told. Such
-    /// senders are slowed down only from 32,768 messages, so keep the limit well above that if the class receives any.
+    /// A one-way message from another node is dropped and logged at this limit, and its sender is not notified. Such
+    /// senders are throttled only from 32,768 messages, so keep the limit well above that if the class receives any.
     /// </remarks>
     public int MaxMailbox { get; set; } = 1_000_000;
 
     /// <summary>
-    /// The version of the class's <see cref="DurableState{T}"/>, from 0. Raise it when an older version of the program
-    /// must not change the state any more, or to drop a removed property. Nodes with a smaller version do not start a
-    /// process whose state has a greater one. Adding a property with a default needs no new version.
+    /// The version of the class's <see cref="DurableState{T}"/>: 0, the default, or greater. A node does not activate
+    /// an actor whose state was saved with a higher version than its own.
     /// </summary>
     /// <remarks>
-    /// Saves keep a stored property that the type lacks, and one that seems renamed fails the activation. If the class
-    /// has a higher version than the state, both are logged and dropped. To drop such properties silently, put
-    /// <c>[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Skip)]</c> on their type.
+    /// <para>Raise it to keep older builds from changing the state, or to drop a removed property. Adding a property
+    /// with a default needs no new version. Saves keep a stored property that the type lacks, and one that seems
+    /// renamed fails the activation. If the class has a higher version than the state, both are logged and dropped. To
+    /// drop such properties silently, put <c>[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Skip)]</c> on their
+    /// type.</para>
+    /// <para>Removing one property and adding another of the same JSON type looks like a rename, unless the actor has
+    /// saved in between. A rename is only logged if the value is null or false, its type or stored position has changed
+    /// too, or the serializer omits defaults.</para>
+    /// <para>Kept values make serialization much slower. Give nested objects an <c>Id</c>; otherwise they are matched
+    /// by position, their first string or number, and members that end in <c>Id</c>. A value that cannot be matched is
+    /// logged and dropped, and one that no save could keep fails the activation.</para>
     /// </remarks>
     public int StateVersion { get; set; }
 }

@@ -10,14 +10,16 @@ using Paxtor.Serialization;
 
 namespace Paxtor;
 
-/// <summary>
-/// The default serializer, which uses System.Text.Json. It also writes fields, so tuples can be sent. Property names
-/// are unchanged. NaN and infinities are written as text. It also restores what System.Text.Json writes and does not
-/// read, such as properties with a private setter. Types and values that it cannot restore are refused.
-/// </summary>
+/// <summary>The default serializer for messages and states, based on System.Text.Json.</summary>
 /// <remarks>
-/// In a message, an unpaired surrogate may arrive as U+FFFD. A save rejects it. In a trimmed, Native AOT or file-based
-/// app, it takes the metadata of your types from the project's <see cref="JsonSerializerContext"/> classes.
+/// <para>By default it includes public fields, so tuples work, leaves property names unchanged, and writes NaN and
+/// infinities as strings. It also restores private setters, read-only views of private fields, read-only collections,
+/// the order of stacks, and comparers set in an initializer. Types and values that it cannot restore are rejected. An
+/// unpaired surrogate may arrive as U+FFFD in a message, and is rejected in a save.</para>
+/// <para>A trimmed, Native AOT or file-based app takes type metadata from its <see cref="JsonSerializerContext"/>
+/// classes, whose options are ignored. There, members with <c>[JsonInclude]</c> or <c>[JsonConstructor]</c> must be
+/// public or internal, cache fields and fields of private types need <c>[JsonIgnore]</c>, and subclasses of collections
+/// must be listed in a context.</para>
 /// </remarks>
 public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
 {
@@ -27,7 +29,7 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
     private readonly ValueComparer comparer;
     private readonly ComputedProperties computed;
 
-    /// <summary>Makes a serializer with the default settings.</summary>
+    /// <summary>Creates a serializer with the default settings.</summary>
     public JsonPayloadSerializer()
         : this(
             new JsonSerializerOptions
@@ -39,7 +41,7 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
         ) { }
 
     /// <summary>
-    /// Makes a serializer with the application's settings, such as converters, a naming policy, or a source-generated
+    /// Creates a serializer with the application's settings, such as converters, a naming policy, or a source-generated
     /// context (<c>new JsonPayloadSerializer(MyContext.Default.Options)</c>). The context must contain every type that
     /// is sent. Use the same settings on all nodes.
     /// </summary>

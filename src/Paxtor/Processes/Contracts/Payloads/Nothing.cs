@@ -2,7 +2,7 @@ using System.ComponentModel;
 
 namespace Paxtor.Processes;
 
-/// <summary>The result of a method without a result.</summary>
+/// <summary>The result type of a method that returns no value. For generated code only.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly struct Nothing
 {

@@ -7,8 +7,8 @@ using Paxtor.Trimming;
 namespace Paxtor.Processes;
 
 /// <summary>
-/// Reads what a <see cref="PayloadWriter"/> wrote. Malformed bytes always give a <see cref="WireFormatException"/>. For
-/// generated code only.
+/// Reads what a <see cref="PayloadWriter"/> wrote. Malformed bytes always cause a <see cref="WireFormatException"/>.
+/// For generated code only.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public ref struct PayloadReader

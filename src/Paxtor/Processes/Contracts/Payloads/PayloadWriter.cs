@@ -31,10 +31,7 @@ public readonly ref struct PayloadWriter
         this.serializer = serializer;
     }
 
-    /// <summary>
-    /// Writes a value. For a value type the checks of the type cost nothing, because the JIT compiler keeps only one
-    /// branch.
-    /// </summary>
+    /// <summary>Writes a value. For value types, the JIT compiler eliminates the type checks.</summary>
     /// <typeparam name="T">The declared type.</typeparam>
     /// <param name="field">The position of the parameter, from 1.</param>
     /// <param name="value">The value.</param>
