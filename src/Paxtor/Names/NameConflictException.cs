@@ -1,10 +1,9 @@
 namespace Paxtor;
 
 /// <summary>
-/// A key is used as two kinds of name: with another process class, or as both temporary and permanent. The message
-/// names both uses. Nothing was started or sent.
+/// Thrown when a virtual actor's key is already in use with another class or restart mode. Nothing was started or sent.
 /// </summary>
-/// <param name="message">The message.</param>
+/// <param name="message">A message that describes both uses of the key.</param>
 public sealed class NameConflictException(string message) : ProcessException(message)
 {
     internal override PaxtorException Copy() => new NameConflictException(Message);

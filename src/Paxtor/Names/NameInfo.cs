@@ -1,15 +1,13 @@
 namespace Paxtor;
 
-/// <summary>A name of the cluster, as it is in the store.</summary>
-/// <param name="Key">The key.</param>
-/// <param name="Pid">Its process. Null for a permanent name whose process is about to be restarted.</param>
-/// <param name="Class">The name of the process class, as nodes send it.</param>
-/// <param name="Restart">Temporary or permanent.</param>
-/// <param name="Token">The fencing token of its process; 0 when there is none.</param>
-/// <param name="Since">
-/// The time at which the process got the name, by the clock of its node. Null when there is none.
-/// </param>
-/// <param name="Restarts">How often a permanent name was restarted, as far as the nodes that restart it know.</param>
+/// <summary>Describes a virtual actor, as recorded in the cluster's store.</summary>
+/// <param name="Key">The actor's full key.</param>
+/// <param name="Pid">The pid of the activation, or null for a permanent actor that awaits its restart.</param>
+/// <param name="Class">The wire name of the actor's class.</param>
+/// <param name="Restart">Whether the actor is temporary or permanent.</param>
+/// <param name="Token">The activation's fencing token, or 0 if the actor is not active.</param>
+/// <param name="Since">When the actor was activated, by its node's clock, or null if it is not active.</param>
+/// <param name="Restarts">The restart count of a permanent actor, as known to the nodes that restart it.</param>
 public sealed record NameInfo(
     LockKey Key,
     Pid? Pid,

@@ -2,11 +2,20 @@ using Paxtor.Names;
 
 namespace Paxtor;
 
-/// <summary>
-/// The options for starting and restarting the process of a name. Set them once for a class, where it is declared
-/// (<c>AddProcess&lt;Cart&gt;(o =&gt; …)</c>), or for one name by
+/// <summary>Options for the activation, placement, state and reminders of virtual actors.</summary>
+/// <remarks>
+/// Set them for a class in <c>AddProcess</c>, identically on every node, or for a single actor with
 /// <see cref="INames.Name(LockKey, ProcessSpec, NameOptions)"/>.
-/// </summary>
+/// </remarks>
+/// <example>
+/// <code>
+/// builder.Services.AddProcess&lt;Cart&gt;(options =&gt;
+/// {
+///     options.IdleTimeout = TimeSpan.FromMinutes(15);
+///     options.StartTimeout = TimeSpan.FromSeconds(30);
+/// });
+/// </code>
+/// </example>
 public sealed record NameOptions
 {
     internal static readonly NameOptions Default = new();
@@ -19,14 +28,15 @@ public sealed record NameOptions
     private TimeSpan? maxReminderBackOff;
 
     /// <summary>
-    /// The kind of restart. Default <see cref="NameRestart.Temporary"/>: the next use of the name starts the process
-    /// again.
+    /// Whether the actor restarts automatically. The default is <see cref="NameRestart.Temporary"/>, which reactivates
+    /// it on its next use.
     /// </summary>
     public NameRestart Restart { get; set; } = NameRestart.Temporary;
 
     /// <summary>
-    /// The treatment of a process whose node has lost its session. The process is requested to exit. Default
-    /// <see cref="Paxtor.OnLost.FailFast"/>: if it has not ended when another may start, the node is ended.
+    /// What happens if the actor does not exit as requested after its node loses its session. The default is
+    /// <see cref="Paxtor.OnLost.FailFast"/>, which terminates the process if the actor is still running when another
+    /// node may activate it.
     /// </summary>
     public OnLost OnLost
     {
@@ -35,63 +45,76 @@ public sealed record NameOptions
     } = OnLost.FailFast;
 
     /// <summary>
-    /// Chooses the node on which a use of the name starts the process. It gets the members whose class has the
-    /// called method, and returns one of them. It runs on the node that uses the name, on any thread, and possibly more
-    /// than once.
-    /// Restarts of permanent names do not call it. Default null: of two members that are chosen by chance, the one with
-    /// fewer named processes as far as this node knows.
+    /// Selects the node on which a call activates the actor, from those whose class has the called method. The default
+    /// is null, which selects the less loaded of two random nodes, by their last reported number of virtual actors.
     /// </summary>
     /// <remarks>
-    /// It is a preference, not a constraint. It is not called either when a node shuts down or is drained, or when a
-    /// reminder or queued one-way messages activate the actor. To keep a class off a node, do not register it there.
+    /// <para>The function runs on the calling node, on any thread, and possibly more than once.</para>
+    /// <para>It is a preference, not a constraint: it is not used when a permanent actor restarts, a node shuts down or
+    /// is drained, or a reminder or queued one-way messages activate the actor. To keep a class off a node, do not
+    /// register it there.</para>
     /// </remarks>
     public Func<IReadOnlyList<NameCandidate>, NameCandidate>? Placement { get; set; }
 
     /// <summary>
-    /// Whether a process stays on its node until it ends or the node leaves. Default false: idle processes with a
-    /// <see cref="DurableState{T}"/> move to nodes that have fewer, for example to a new one. Processes of a class with
-    /// a <see cref="Placement"/> rule are not rebalanced. A process that stays is not deactivated to make room in the
-    /// store either, only by its <see cref="IdleTimeout"/>.
+    /// Whether the actor stays on its node until it exits or the node leaves. The default is false, which allows idle
+    /// actors with a <see cref="DurableState{T}"/> to be rebalanced.
     /// </summary>
     /// <remarks>
-    /// It also keeps a process from moving when its node runs a version of the class that lacks a called method. The
-    /// call fails instead.
+    /// <para>An actor that stays is not deactivated to make room in the store, but its <see cref="IdleTimeout"/>
+    /// applies. A call to a method that its node's version of the class lacks fails instead of moving the actor.</para>
+    /// <para>Rebalancing starts a minute after a node joins. Nodes that are 10% off the mean each move up to 100 actors
+    /// per second, to nodes that have all their methods and at least their state version. It skips actors that are busy
+    /// or monitored, have their own start arguments or a <see cref="Placement"/> rule, hold a lock, link, monitor,
+    /// timer or stream, or received a remote one-way message in the last two minutes.</para>
     /// </remarks>
     public bool Stays { get; set; }
 
     /// <summary>
-    /// The time without a call, message or reminder after which the actor is deactivated: it stops and frees its memory
-    /// and its place in the store. No call or message is lost, and the next one, or a reminder, activates it again.
-    /// Between 1 s and 365 days; <see cref="Timeout.InfiniteTimeSpan"/> for never. Default null: an actor with a
-    /// <see cref="DurableState{T}"/> is deactivated only when the store is almost full, and any other one never.
+    /// How long the actor may go without a call, message or reminder before it is deactivated: from 1 s to 365 days, or
+    /// <see cref="Timeout.InfiniteTimeSpan"/> for never. The default is null, which deactivates only actors with a
+    /// <see cref="DurableState{T}"/>, and only when the store is almost full.
     /// </summary>
     /// <remarks>
-    /// An actor stays active while a method or stream runs, while a reminder waits for a retry, and while it has a
-    /// lock, link, monitor, timer or local name. A permanent actor cannot have a time-out. In the options of a single
-    /// name, null means that of the class.
+    /// <para>Deactivation frees the actor's memory and releases its key; its state and reminders remain. The next call,
+    /// message or reminder reactivates it. None is lost, unless a one-way message is in transit for more than 30 s. A
+    /// permanent actor cannot have an idle timeout. In the options of a single actor, null means the timeout of its
+    /// class.</para>
+    /// <para>An actor stays active while a method or stream runs, while a reminder awaits a retry, and while it has a
+    /// lock, link, monitor, timer or local name. Being monitored does not keep it active, except above about 1,000
+    /// deactivations of monitored actors per second on its node.</para>
+    /// <para>Nodes log a warning from 40% of the store's 384 MiB limit for actors. From 90% of that limit, or of the
+    /// 256 MiB limit for growing states, they deactivate actors that have durable state and were idle for 10 s, least
+    /// recently used first, down to 80%. If states fill the store, about 25,000 actors stay active. Exempt are
+    /// permanent and monitored actors, those with <see cref="Stays"/> or an infinite timeout, and those with their own
+    /// <see cref="ProcessSpec"/> and no timeout. With PostgreSQL or etcd, usage is estimated, and reaches the limit at
+    /// about 2.5 million actors.</para>
     /// </remarks>
     public TimeSpan? IdleTimeout { get; set; }
 
     /// <summary>
-    /// The time limit for the constructor and <see cref="IProcessStart.OnStartAsync"/>. Default 5 s;
-    /// <see cref="Timeout.InfiniteTimeSpan"/> for no limit.
+    /// The timeout for the constructor and <see cref="IProcessStart.OnStartAsync"/>: greater than zero, or
+    /// <see cref="Timeout.InfiniteTimeSpan"/>. The default is 5 s.
     /// </summary>
     public TimeSpan StartTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// The store for the <see cref="DurableState{T}"/> of the class. Use the same on every node. Default null: the
-    /// states are in the coordination store, which needs no database but has room for small states only.
+    /// An external store for the class's <see cref="DurableState{T}"/>. The default is null, which keeps states in the
+    /// cluster's store; that needs no database, but suits only small states.
     /// </summary>
     /// <remarks>
-    /// Each save writes the whole state. The cluster records the store of each class, and a node with another store, or
-    /// with none, activates no actor of that class. A state that the coordination store still holds, such as one from
-    /// <c>paxtor state import</c>, replaces the one in this store at the next activation.
+    /// <para>Use the same store on every node. The cluster records the store of each class, and a node with a different
+    /// store, or none, does not activate actors of that class. A class cannot move back into the cluster's
+    /// store.</para>
+    /// <para>Each save writes the whole state. A state that is still in the cluster's store, such as one from
+    /// <c>paxtor state import</c>, replaces the external one at the next activation. Reminders stay in the cluster.
+    /// <c>paxtor state</c> and <c>paxtor backup</c> do not include external states.</para>
     /// </remarks>
     public IStateStore? StateStore { get; set; }
 
     /// <summary>
-    /// The limit for the size of a <see cref="DurableState{T}"/>, as the serializer writes it. Default 64 KiB, or 16
-    /// MiB with a <see cref="StateStore"/>. The coordination store takes at most 1,000,000 bytes.
+    /// The maximum serialized size of the <see cref="DurableState{T}"/>, in bytes: at least 1 and, without a
+    /// <see cref="StateStore"/>, at most 1,000,000. The default is 64 KiB, or 16 MiB with a state store.
     /// </summary>
     public int MaxStateBytes
     {
@@ -100,19 +123,24 @@ public sealed record NameOptions
     }
 
     /// <summary>
-    /// How often a reminder whose handler throws is retried. After that its due time is given up, which is logged as an
-    /// error, and the next due time runs normally. Default null: no limit. Set it where the class is declared.
+    /// The maximum number of retries for a reminder whose handler throws: 0 or more. The default is null, which means
+    /// no limit.
     /// </summary>
     /// <remarks>
-    /// The count is stored with the reminder, so it survives exits and moves. A failed activation, a crash of the node
-    /// and a handler that a shutdown or a move cancels do not count.
+    /// <para>Set it where the class is registered. After the last retry, the due time is abandoned and logged as an
+    /// error. The next due time runs normally, and a reminder that has none is removed.</para>
+    /// <para>The count is stored with the reminder, so it survives exits and moves. A failed activation, a node crash,
+    /// a cancellation by a shutdown or move, and a failure that cannot be stored do not count.</para>
     /// </remarks>
     public int? MaxReminderRetries { get; set; }
 
     /// <summary>
-    /// The pause before the first retry of a reminder. Each further failure doubles it, up to
-    /// <see cref="MaxReminderBackOff"/>. Default 1 s.
+    /// The backoff before the first retry of a reminder: greater than zero and at most 365 days. The default is 1 s.
     /// </summary>
+    /// <remarks>
+    /// It doubles with each further failure, up to <see cref="MaxReminderBackOff"/>. Due times that pass during a
+    /// backoff neither shorten it nor reset the retry count; the retry receives the latest of them.
+    /// </remarks>
     public TimeSpan ReminderBackOff
     {
         get => reminderBackOff ?? TimeSpan.FromSeconds(1);
@@ -120,8 +148,8 @@ public sealed record NameOptions
     }
 
     /// <summary>
-    /// The longest pause before a retry of a reminder, up to 365 days. Default 30 s, or <see cref="ReminderBackOff"/>
-    /// if that is longer.
+    /// The maximum backoff before a retry of a reminder, from <see cref="ReminderBackOff"/> to 365 days. The default is
+    /// 30 s, or <see cref="ReminderBackOff"/> if that is longer.
     /// </summary>
     public TimeSpan MaxReminderBackOff
     {
@@ -179,9 +207,7 @@ public sealed record NameOptions
         new(null, value, $"{nameof(NameOptions)}.{option} must be {range}.");
 }
 
-/// <summary>A node that can start the process of a name.</summary>
+/// <summary>A node that <see cref="NameOptions.Placement"/> can select for an activation.</summary>
 /// <param name="Member">The node.</param>
-/// <param name="Names">
-/// The number of named processes on it, as it last reported to this node. 0 if it has reported nothing.
-/// </param>
+/// <param name="Names">The number of virtual actors that it last reported to this node, or 0 if unknown.</param>
 public sealed record NameCandidate(ClusterMember Member, int Names);

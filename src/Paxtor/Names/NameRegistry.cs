@@ -4,7 +4,7 @@ using Paxtor.Processes;
 namespace Paxtor;
 
 /// <summary>
-/// The base of <see cref="TemporaryRegistry"/> and <see cref="PermanentRegistry"/>. Get them from <see cref="INames"/>.
+/// The base class of the virtual actor registries, <see cref="INames.Temporary"/> and <see cref="INames.Permanent"/>.
 /// </summary>
 public abstract class NameRegistry : IProcessRegistry
 {
@@ -15,20 +15,20 @@ public abstract class NameRegistry : IProcessRegistry
     private protected abstract NameRestart Restart { get; }
 
     /// <summary>
-    /// Makes a reference to the process of a key. Its first use starts the process. The same as
-    /// <see cref="INames.Name(LockKey, ProcessSpec, NameOptions)"/>.
+    /// Creates a reference that activates the virtual actor on first use, like
+    /// <see cref="INames.Name(LockKey, ProcessSpec, NameOptions)"/> with this registry's restart mode.
     /// </summary>
-    /// <param name="key">The key.</param>
-    /// <param name="spec">What to start, when nothing runs.</param>
-    /// <param name="options">How it is started; null for the defaults.</param>
+    /// <param name="key">The actor's full key.</param>
+    /// <param name="spec">The class and start arguments.</param>
+    /// <param name="options">The actor's options, or null for the defaults.</param>
     public ProcessRef Via(LockKey key, ProcessSpec spec, NameOptions? options = null) =>
         ProcessRef.Via(this, NamedProcessSpec.Of(key, spec, Restart, options));
 
     /// <summary>
-    /// Makes a reference to the process of a key that never starts it. While no process runs, calls throw
+    /// Creates a reference that never activates the virtual actor. While the actor is not active, calls throw
     /// <see cref="ProcessNotFoundException"/>.
     /// </summary>
-    /// <param name="key">The key.</param>
+    /// <param name="key">The actor's full key.</param>
     public ProcessRef Via(LockKey key)
     {
         key.ThrowIfDefault();
@@ -44,15 +44,15 @@ public abstract class NameRegistry : IProcessRegistry
         names.IsAliveAsync(key, Restart, cancellationToken);
 
     /// <summary>
-    /// Finds the process of a key, and starts it if none runs. Waits for <see cref="NameOptions.StartTimeout"/>, and
-    /// for the reply some seconds more.
+    /// Returns the pid of a virtual actor, activating it if necessary. Waits up to
+    /// <see cref="NameOptions.StartTimeout"/>, plus a few seconds for the reply.
     /// </summary>
-    /// <param name="key">The key.</param>
-    /// <param name="spec">What to start, when nothing runs.</param>
-    /// <param name="options">How it is started; null for the defaults.</param>
-    /// <param name="cancellationToken">Ends the wait; what was begun may go on.</param>
-    /// <exception cref="NameConflictException">The key is a name of another kind or class.</exception>
-    /// <exception cref="ProcessStartException">The process did not start.</exception>
+    /// <param name="key">The actor's full key.</param>
+    /// <param name="spec">The class and start arguments.</param>
+    /// <param name="options">The actor's options, or null for the defaults.</param>
+    /// <param name="cancellationToken">Cancels the wait. The actor may still be activated.</param>
+    /// <exception cref="NameConflictException">The key is in use with another class or restart mode.</exception>
+    /// <exception cref="ProcessStartException">The actor did not start.</exception>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
     public ValueTask<Pid> WhereIsAsync(
         LockKey key,
@@ -62,11 +62,11 @@ public abstract class NameRegistry : IProcessRegistry
     ) => names.StartAsync(NamedProcessSpec.Of(key, spec, Restart, options), cancellationToken);
 
     /// <summary>
-    /// Finds the process of a key. A key from a reference that says what to start
-    /// (<see cref="Via(LockKey, ProcessSpec, NameOptions)"/>) also starts it if none runs.
+    /// Returns the pid of a virtual actor, or null if it is not active. The key of a reference from
+    /// <see cref="Via(LockKey, ProcessSpec, NameOptions)"/> activates the actor if necessary.
     /// </summary>
-    /// <param name="key">The key.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <param name="key">The actor's full key, or the <see cref="ProcessRef.Key"/> of a reference.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
     public async ValueTask<Pid?> WhereIsAsync(object key, CancellationToken cancellationToken = default) =>
         key is NamedProcessSpec spec
             ? await names.StartAsync(spec, cancellationToken).ConfigureAwait(OwnContext.IsCurrent)
@@ -100,7 +100,7 @@ public abstract class NameRegistry : IProcessRegistry
 }
 
 /// <summary>
-/// The registry of temporary names. After a process has ended, the next use of its name starts it again.
+/// The registry of temporary virtual actors, which are reactivated on their next use after they exit.
 /// </summary>
 public sealed class TemporaryRegistry : NameRegistry
 {
@@ -110,10 +110,7 @@ public sealed class TemporaryRegistry : NameRegistry
     private protected override NameRestart Restart => NameRestart.Temporary;
 }
 
-/// <summary>
-/// The registry of permanent names. A process that has ended is restarted without a use of its name, until the name is
-/// removed.
-/// </summary>
+/// <summary>The registry of permanent actors, which restart automatically until they are removed.</summary>
 public sealed class PermanentRegistry : NameRegistry
 {
     internal PermanentRegistry(NodeNames names)
@@ -121,16 +118,15 @@ public sealed class PermanentRegistry : NameRegistry
 
     private protected override NameRestart Restart => NameRestart.Permanent;
 
-    /// <summary>Starts the process of a key unless it runs. From then on it is restarted whenever it ends.</summary>
-    /// <param name="key">The key.</param>
-    /// <param name="spec">What to start.</param>
-    /// <param name="options">How it is started; null for the defaults.</param>
-    /// <param name="cancellationToken">Ends the wait; what was begun may go on.</param>
+    /// <summary>Activates a permanent actor if necessary. From then on, it restarts whenever it exits.</summary>
+    /// <param name="key">The actor's full key.</param>
+    /// <param name="spec">The class and start arguments.</param>
+    /// <param name="options">The actor's options, or null for the defaults.</param>
+    /// <param name="cancellationToken">Cancels the wait. The actor may still be activated.</param>
     /// <returns>
-    /// The pid, or null when the process did not start. The start is then repeated in the background, with growing
-    /// pauses.
+    /// The pid, or null if the actor did not start. The start is then retried in the background, with backoff.
     /// </returns>
-    /// <exception cref="NameConflictException">The key is a name of another kind or class.</exception>
+    /// <exception cref="NameConflictException">The key is in use with another class or restart mode.</exception>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
     public async ValueTask<Pid?> EnsureStartedAsync(
         LockKey key,

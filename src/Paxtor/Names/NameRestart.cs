@@ -1,24 +1,20 @@
 namespace Paxtor;
 
-/// <summary>
-/// The kind of a name: when its process is started again. A process that a supervisor would restart only after failures
-/// is either temporary or permanent here.
-/// </summary>
+/// <summary>Specifies when a virtual actor is reactivated after it exits.</summary>
+/// <remarks>There is no equivalent of a supervisor's <see cref="Restart.Transient"/>.</remarks>
 public enum NameRestart
 {
     /// <summary>
-    /// The first use of the name starts the process. After it has ended, only the next use starts it again. The
-    /// default.
+    /// The actor is activated on first use, and after an exit only on its next use. This is the default.
     /// </summary>
     Temporary = 0,
 
     /// <summary>
-    /// The first use of the name starts the process. From then on it is restarted whenever it ends, normally or not,
-    /// without a use of its name. If its node goes down, it is restarted on another one. It is also restarted after a
-    /// restart of the whole cluster. <see cref="INames.RemoveAsync(LockKey, CancellationToken)"/> ends this.
+    /// The actor is activated on first use, and restarts automatically after any exit, node failure or cluster restart,
+    /// until it is removed with <see cref="INames.RemoveAsync(LockKey, CancellationToken)"/>.
     /// </summary>
     /// <remarks>
-    /// The name keeps the start arguments of its first use until it is removed. Failed starts are retried with a
+    /// The actor keeps the start arguments of its first use until it is removed. Failed starts are retried with a
     /// backoff of up to 30 s, on other nodes first. After three in a row, the health check <c>paxtor.ready</c> is
     /// degraded.
     /// </remarks>

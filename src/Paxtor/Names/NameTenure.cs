@@ -3,33 +3,34 @@ using Paxtor.Names;
 namespace Paxtor;
 
 /// <summary>
-/// The time for which a process has its name. It is injected into the constructor of the process class when the process
-/// is started through a name.
+/// Represents an activation's ownership of a virtual actor's key, with its fencing token. Inject it into the actor's
+/// constructor.
 /// </summary>
-/// <remarks>If the class is also started without a name, give the parameter the default value null.</remarks>
+/// <remarks>If the class is also started without a key, give the parameter a default value of null.</remarks>
 public sealed class NameTenure
 {
     private readonly Activation name;
 
     internal NameTenure(Activation name) => this.name = name;
 
-    /// <summary>The key of the name.</summary>
+    /// <summary>The actor's full key, such as <c>("cart.v1", "ada")</c>.</summary>
     public LockKey Key => name.Key;
 
     /// <summary>
-    /// The fencing token, greater than those of all processes that had the name before. A guarded resource must refuse
-    /// a write with a smaller token than the greatest it has seen.
+    /// The fencing token, which is greater than that of every earlier activation with this key. A fenced resource must
+    /// reject writes with a token lower than the highest it has seen.
     /// </summary>
     public long Token => name.Token;
 
     /// <summary>
-    /// Cancelled when the node's session is lost, before another process can get the name. At the same time, the
-    /// process is requested to exit.
+    /// Cancelled when the node loses its session, before the actor can be activated elsewhere. The actor is asked to
+    /// exit at the same time.
     /// </summary>
     public CancellationToken Lost => name.Lost;
 
     /// <summary>
-    /// Whether the process has the name now. Each call checks the clock, so it is false also right after a long pause.
+    /// Whether this activation still owns the key. Each read checks the clock, so the result is correct even
+    /// immediately after a long pause.
     /// </summary>
     public bool IsHeld => name.IsHeld;
 }

@@ -1,7 +1,7 @@
 namespace Paxtor;
 
-/// <summary>A page of the keys that <see cref="INames.ListKeysAsync"/> lists.</summary>
-/// <param name="Keys">The keys, as <see cref="INames.Get"/> takes them.</param>
+/// <summary>A page of keys returned by <see cref="INames.ListKeysAsync"/>.</summary>
+/// <param name="Keys">The keys, in the form that <see cref="INames.Get"/> accepts.</param>
 /// <param name="ContinuationToken">
 /// The token for the next page; null if this is the last one. It is safe in a URL, works on every node and does not
 /// expire. It is not encrypted, and contains the class name and the last key of this page.

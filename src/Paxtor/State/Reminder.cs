@@ -2,23 +2,27 @@ using System.Text.Json.Serialization;
 
 namespace Paxtor;
 
-/// <summary>A reminder that is due. A named process sets it by <see cref="ProcessContext.RemindAsync"/>.</summary>
-/// <param name="Name">The name that the process has given it.</param>
-/// <param name="Due">The time at which it was due. The latest one when several were missed.</param>
+/// <summary>
+/// A due reminder, as passed to <see cref="IReminderHandler.OnReminderAsync"/>. A virtual actor sets it with
+/// <see cref="ProcessContext.RemindAsync"/>.
+/// </summary>
+/// <param name="Name">The reminder's name.</param>
+/// <param name="Due">The due time, or the latest one if several were missed.</param>
 /// <remarks>
-/// Equality, text and JSON cover only the name and the due time, so a handler can use them to recognize a repetition.
+/// Equality, <c>ToString</c> and JSON cover only the name and the due time, so a handler can use them to detect a
+/// redelivery.
 /// </remarks>
 public sealed record Reminder(string Name, DateTimeOffset Due)
 {
     /// <summary>
-    /// The number of this attempt, from 1, counted across all nodes. Only exceptions of the handler count, so the same
-    /// number is delivered again after a crash.
+    /// The number of this attempt, from 1, counted across all nodes. Only exceptions from the handler count, so the
+    /// same number is delivered again after a crash.
     /// </summary>
     [JsonIgnore]
     public int Attempt { get; init; } = 1;
 
     /// <summary>
-    /// Whether this due time is given up if the handler throws. Always false without
+    /// Whether this due time is abandoned if the handler throws. Always false without
     /// <see cref="NameOptions.MaxReminderRetries"/>.
     /// </summary>
     [JsonIgnore]

@@ -1,6 +1,6 @@
 namespace Paxtor;
 
-/// <summary>A change of an actor's reminders, for <see cref="DurableState{T}.SaveWithRemindersAsync"/>.</summary>
+/// <summary>A change to an actor's reminders, for <see cref="DurableState{T}.SaveWithRemindersAsync"/>.</summary>
 public sealed class ReminderChange
 {
     private ReminderChange(string name, Schedule? schedule, Reminder? handled) =>
@@ -38,7 +38,7 @@ public sealed class ReminderChange
     /// Marks a reminder as handled, as <see cref="DurableState{T}.SaveAsync(T, Reminder)"/> does. It applies before the
     /// other changes of its save.
     /// </summary>
-    /// <param name="reminder">The reminder that the handler has got.</param>
+    /// <param name="reminder">The reminder that was passed to the handler.</param>
     public static ReminderChange Handled(Reminder reminder)
     {
         ArgumentNullException.ThrowIfNull(reminder);

@@ -6,10 +6,19 @@ using Paxtor.Store;
 
 namespace Paxtor;
 
-/// <summary>
-/// The due times of a reminder or a scheduled singleton. When several due times were missed, there is one run, for the
-/// latest. Each due time is counted from the one before, and not from the end of a run.
-/// </summary>
+/// <summary>Defines when a reminder or scheduled job is due.</summary>
+/// <remarks>
+/// Several missed due times result in one run, for the latest. Each due time is computed from the previous one, not
+/// from the completion of a run.
+/// </remarks>
+/// <example>
+/// <code>
+/// Schedule nightly = Schedule.Cron("0 2 * * *", "Europe/Berlin");
+///
+/// foreach (DateTimeOffset due in nightly.GetNextDueTimes(DateTimeOffset.UtcNow, count: 3))
+///     Console.WriteLine(due);
+/// </code>
+/// </example>
 public sealed record Schedule
 {
     private const int MaxDueTimes = 10_000;
@@ -25,27 +34,27 @@ public sealed record Schedule
     private Schedule() { }
 
     /// <summary>
-    /// The times of a cron expression with five fields: minute, hour, day of month, month, day of week. When both days
-    /// are given, both must match, whereas <c>cron</c> takes either.
+    /// Creates a schedule from a five-field cron expression: minute, hour, day of month, month and day of week. Unlike
+    /// in <c>cron</c>, if both day fields are given, both must match.
     /// </summary>
     /// <remarks>
-    /// <para>When summer time begins, a time that the clocks skip is due right after the change. When it ends, a time
-    /// that comes twice is due the first time only. But if the hours are those of <c>*</c> or <c>*/n</c>, however they
-    /// are written, it is due both times.</para>
-    /// <para>Macros such as <c>@daily</c> are understood. <c>@every 1h30m</c> is the same as <see cref="Every"/>.
-    /// </para>
-    /// <para><c>L</c> is the last day of the month, and <c>MON#1</c> its first Monday. <c>@weekly</c> is due at the
-    /// start of Sunday. The units of <c>@every</c> are <c>d</c>, <c>h</c>, <c>m</c>, <c>s</c> and <c>ms</c>.</para>
-    /// <para>Both kinds of time zone id work on every machine, even with invariant globalization or without
+    /// <para><c>L</c> is the last day of the month, and <c>MON#1</c> its first Monday. The macros <c>@hourly</c>,
+    /// <c>@daily</c>, <c>@weekly</c> (the start of Sunday), <c>@monthly</c> and <c>@yearly</c> are supported.
+    /// <c>@every 1h30m</c> is equivalent to <see cref="Every"/>, with the units <c>d</c>, <c>h</c>, <c>m</c>, <c>s</c>
+    /// and <c>ms</c>. Seconds and year fields and <c>@reboot</c> are rejected. Typographic dashes, quotes and stray
+    /// spaces are normalized.</para>
+    /// <para>At a daylight saving change, a skipped time is due immediately after the change. A repeated time is due
+    /// only the first time, unless the hour field is equivalent to <c>*</c> or <c>*/n</c>.</para>
+    /// <para>IANA and Windows time zone ids work on every machine, even with invariant globalization or without
     /// <c>tzdata</c>. The machine's rules apply if it has the zone, and otherwise those embedded in Noda Time.</para>
     /// </remarks>
     /// <param name="expression">
-    /// For example <c>0 7 * * MON</c>: each Monday at seven. It may begin with <c>CRON_TZ=Europe/Berlin</c> or
-    /// <c>TZ=Europe/Berlin</c>, which replaces the time zone <c>UTC</c>.
+    /// Up to 200 characters, such as <c>0 7 * * MON</c> for Mondays at 07:00. A prefix such as
+    /// <c>CRON_TZ=Europe/Berlin</c> or <c>TZ=Europe/Berlin</c> overrides the default time zone, UTC.
     /// </param>
     /// <param name="timeZone">An IANA or Windows id, for example <c>Europe/Berlin</c>.</param>
     /// <exception cref="ArgumentException">
-    /// The expression or the time zone is wrong, or the expression names another time zone.
+    /// The expression or time zone is invalid, or the two specify different time zones.
     /// </exception>
     public static Schedule Cron(string expression, string timeZone = "UTC")
     {
@@ -63,33 +72,31 @@ public sealed record Schedule
         return CronText.ReadEvery(times) is { } span ? Every(span) : new() { cron = new CronSchedule(times, zone) };
     }
 
-    /// <summary>Again and again after a time span, counted from the first use of the schedule.</summary>
-    /// <param name="span">The time span, from a second to 100 years. Less than a millisecond is cut off.</param>
-    /// <exception cref="ArgumentOutOfRangeException">It is shorter or longer.</exception>
+    /// <summary>Creates a schedule that repeats at a fixed rate, counted from its first use.</summary>
+    /// <param name="span">The interval, from 1 s to 100 years, truncated to milliseconds.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The interval is out of range.</exception>
     public static Schedule Every(TimeSpan span) => new() { period = Check(span) };
 
-    /// <summary>Once, at a time.</summary>
-    /// <param name="time">The time. If it has passed, it is due at once. Less than a millisecond is cut off.</param>
+    /// <summary>Creates a schedule that is due once, at the given time.</summary>
+    /// <param name="time">The due time, truncated to milliseconds. A past time is due immediately.</param>
     public static Schedule At(DateTimeOffset time) =>
         new() { time = DateTimeOffset.FromUnixTimeMilliseconds(time.ToUnixTimeMilliseconds()) };
 
-    /// <summary>Once, after a time span, counted from the moment at which the schedule is used.</summary>
+    /// <summary>Creates a schedule that is due once, after a delay that starts when the schedule is used.</summary>
     /// <param name="span">
-    /// The time span, up to 100 years. Zero or less is due at once. Less than a millisecond is cut off.
+    /// The delay, up to 100 years, truncated to milliseconds. Zero or less is due immediately.
     /// </param>
-    /// <exception cref="ArgumentOutOfRangeException">It is longer.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The delay exceeds 100 years.</exception>
     public static Schedule In(TimeSpan span) =>
         new() { delay = span < Shortest ? Cut(span < TimeSpan.Zero ? TimeSpan.Zero : span) : Check(span) };
 
-    /// <summary>
-    /// Returns the next due times after a moment, in UTC. They are fewer if the schedule has no more.
-    /// </summary>
+    /// <summary>Returns the next due times after the given time, in UTC.</summary>
     /// <param name="after">
-    /// The moment, which is not included. <see cref="Every"/> and <see cref="In"/> count from it, so for a running job
-    /// pass its <see cref="ScheduledJobInfo.NextDue"/>.
+    /// The exclusive start time. <see cref="Every"/> and <see cref="In"/> count from it, so for a running job pass its
+    /// <see cref="ScheduledJobInfo.NextDue"/>.
     /// </param>
-    /// <param name="count">How many, from 0 to 10,000.</param>
-    /// <exception cref="ArgumentOutOfRangeException">The count is less or greater.</exception>
+    /// <param name="count">The maximum number of due times to return, from 0 to 10,000.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The count is out of range.</exception>
     public IReadOnlyList<DateTimeOffset> GetNextDueTimes(DateTimeOffset after, int count)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(count);

@@ -8,8 +8,8 @@ using Paxtor.State;
 namespace Paxtor;
 
 /// <summary>
-/// Writes the schedule of a reminder or a job in JSON: <c>{"cron":"0 7 * * *","timeZone":"UTC"}</c>,
-/// <c>{"every":"00:05:00"}</c>, <c>{"in":"00:05:00"}</c> or <c>{"at":"2030-01-01T07:00:00+00:00"}</c>.
+/// Converts a schedule to and from JSON: <c>{"cron":"0 7 * * *","timeZone":"UTC"}</c>, <c>{"every":"00:05:00"}</c>,
+/// <c>{"in":"00:05:00"}</c> or <c>{"at":"2030-01-01T07:00:00+00:00"}</c>.
 /// </summary>
 /// <remarks>Public only so that the application's <see cref="JsonSerializerContext"/> can use it.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -1,7 +1,8 @@
 namespace Paxtor;
 
 /// <summary>
-/// An <see cref="IStateStore"/> cannot be reached or refuses a request. Nothing was saved, and nothing will be.
+/// Thrown when an <see cref="IStateStore"/> is unreachable or rejects a request. Nothing was saved, and the request
+/// cannot commit later.
 /// </summary>
 /// <param name="message">What happened, and what to do.</param>
 /// <param name="innerException">The cause, or null.</param>

@@ -4,81 +4,121 @@ using System.Diagnostics.CodeAnalysis;
 namespace Paxtor;
 
 /// <summary>
-/// A publish-subscribe topic, from <see cref="INames.GetTopic"/>. All subscribers get its messages in the same order,
-/// at most once, and keep receiving after a failover. Messages are not durable: a subscriber that may have missed some
-/// gets a <see cref="PaxtorTopicMessage{T}.IsGap">gap</see> in their place. Thread-safe.
+/// A cluster-wide publish-subscribe topic. All subscribers receive its messages in the same order, at most once, and
+/// keep receiving after a failover.
 /// </summary>
-/// <typeparam name="T">The type of the messages.</typeparam>
+/// <remarks>
+/// <para>Get one from <see cref="INames.GetTopic"/>. All members are thread-safe.</para>
+/// <para>Messages are not durable. A subscriber receives a <see cref="PaxtorTopicMessage{T}.IsGap">gap</see> if the
+/// topic's node crashes or loses its session, if it falls more than 10,000 messages or 16 MiB behind, or if a message
+/// cannot be deserialized. A slow subscriber delays neither publishers nor other subscribers.</para>
+/// <para>A connection outage of up to 20 s loses nothing, unless the topic moves meanwhile. A moving topic keeps up to
+/// 1,000,000 bytes of subscriptions and unread messages; older messages become a gap.</para>
+/// </remarks>
+/// <example>
+/// <code>
+/// builder.Services.AddPaxtorTopic&lt;ChatLine&gt;("chat.v1");
+///
+/// IPaxtorTopic&lt;ChatLine&gt; room = names.GetTopic&lt;ChatLine&gt;("lobby");
+/// var messages = await room.SubscribeAsync();
+/// await room.PublishAsync(new ChatLine("ada", "Hello"));
+///
+/// await foreach (PaxtorTopicMessage&lt;ChatLine&gt; message in messages)
+///     Console.WriteLine(message.IsGap ? "Some lines may be missing." : message.Value.Text);
+///
+/// public sealed record ChatLine(string User, string Text);
+/// </code>
+/// </example>
+/// <typeparam name="T">The message type.</typeparam>
 public interface IPaxtorTopic<T>
 {
     /// <summary>
-    /// Publishes a message. Completes when the topic has put it in order, without waiting for subscribers. It has the
-    /// timeout and the exceptions of a call to an actor.
+    /// Publishes a message. Completes when the topic has sequenced it, without waiting for subscribers.
     /// </summary>
+    /// <remarks>
+    /// It has the timeout and exceptions of an actor call. After a <see cref="TimeoutException"/> or
+    /// <see cref="CallInterruptedException"/>, the message may have been published.
+    /// </remarks>
     /// <param name="message">The message.</param>
-    /// <param name="cancellationToken">Ends the wait. The message may still be published.</param>
+    /// <param name="cancellationToken">Cancels the wait. The message may still be published.</param>
     /// <exception cref="LimitReachedException">The message is larger than 1 MiB.</exception>
     ValueTask PublishAsync(T message, CancellationToken cancellationToken = default);
 
-    /// <summary>Subscribes to the messages that are published from now on. During a failover, it waits.</summary>
+    /// <summary>Subscribes to all messages published from now on. Waits if a failover is in progress.</summary>
     /// <param name="cancellationToken">Cancels the wait and the enumeration.</param>
     /// <returns>
-    /// The messages, without end, for one loop at a time. Leaving the loop unsubscribes, and another one continues from
-    /// there. When this node stops, the loop throws an <see cref="ObjectDisposedException"/>.
+    /// An endless stream of messages, for one enumeration at a time. Leaving the loop unsubscribes, and another
+    /// enumeration resumes from there. When this node stops, the enumeration throws
+    /// <see cref="ObjectDisposedException"/>.
     /// </returns>
     Task<IAsyncEnumerable<PaxtorTopicMessage<T>>> SubscribeAsync(CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Subscribes a virtual actor, which is then activated for each message. The subscription is durable. Adding it
-    /// again changes nothing, so repeat a call that has failed.
+    /// Durably subscribes a virtual actor, which is then activated as messages arrive. The operation is idempotent, so
+    /// it is safe to retry.
     /// </summary>
-    /// <typeparam name="TContract">A contract of a class that is an <see cref="IPaxtorTopicHandler{T}"/>.</typeparam>
+    /// <remarks>
+    /// Each change rewrites the subscriber list, so add many with <c>Task.WhenAll</c>. The list holds 900,000 bytes, or
+    /// about 10,000 actors. Messages are delivered in batches, 30 ms apart per 1,000 actors. Remove the subscriptions
+    /// before you delete the actor's class.
+    /// </remarks>
+    /// <typeparam name="TContract">A contract whose class implements <see cref="IPaxtorTopicHandler{T}"/>.</typeparam>
     /// <param name="key">The actor's key.</param>
-    /// <param name="cancellationToken">Ends the wait. The actor may still be subscribed.</param>
+    /// <param name="cancellationToken">Cancels the wait. The actor may still be subscribed.</param>
     /// <exception cref="ContractException">The class does not handle these messages.</exception>
     /// <exception cref="LimitReachedException">The topic has too many subscribed actors.</exception>
     Task AddSubscriberAsync<TContract>(LockKey key, CancellationToken cancellationToken = default)
         where TContract : class;
 
-    /// <summary>Unsubscribes a virtual actor, if it is subscribed. Messages under way may still arrive.</summary>
+    /// <summary>Unsubscribes a virtual actor, if it is subscribed. Messages in flight may still arrive.</summary>
     /// <typeparam name="TContract">The actor's contract.</typeparam>
     /// <param name="key">The actor's key.</param>
-    /// <param name="cancellationToken">Ends the wait. The actor may still be unsubscribed.</param>
+    /// <param name="cancellationToken">Cancels the wait. The actor may still be unsubscribed.</param>
     Task RemoveSubscriberAsync<TContract>(LockKey key, CancellationToken cancellationToken = default)
         where TContract : class;
 }
 
-/// <summary>An actor that can be subscribed by <see cref="IPaxtorTopic{T}.AddSubscriberAsync"/>.</summary>
-/// <typeparam name="T">The type of the messages.</typeparam>
+/// <summary>
+/// Implemented by virtual actors that subscribe to a topic with <see cref="IPaxtorTopic{T}.AddSubscriberAsync"/>.
+/// </summary>
+/// <remarks>
+/// The handler receives one message of a topic at a time, in the publisher's trace, but without its request context or
+/// call filters. If the actor is killed, or its node crashes or loses its session, up to 256 messages in flight become
+/// a gap. If the topic's node fails, the gap arrives with the next message, or within about a minute.
+/// </remarks>
+/// <typeparam name="T">The message type.</typeparam>
 public interface IPaxtorTopicHandler<T>
 {
-    /// <summary>Handles a message or a gap. If it throws, the actor exits, and goes on with the next message.</summary>
+    /// <summary>
+    /// Handles a message or a gap. If it throws, the actor exits, and the next activation continues with the next
+    /// message.
+    /// </summary>
     /// <param name="message">The message or gap.</param>
     /// <param name="cancellationToken">Cancelled when the actor must exit, as for a call.</param>
     ValueTask OnTopicMessageAsync(PaxtorTopicMessage<T> message, CancellationToken cancellationToken);
 }
 
 /// <summary>A message of a topic, or a gap in its messages.</summary>
-/// <typeparam name="T">The type of the messages.</typeparam>
+/// <typeparam name="T">The message type.</typeparam>
 public sealed class PaxtorTopicMessage<T>
 {
-    /// <summary>Makes a message.</summary>
+    /// <summary>Creates a message.</summary>
     /// <param name="key">The key of the topic.</param>
-    /// <param name="value">What was published.</param>
+    /// <param name="value">The published value.</param>
     public PaxtorTopicMessage(LockKey key, T value) => (Key, Value) = (key, value);
 
-    /// <summary>Makes a gap.</summary>
+    /// <summary>Creates a gap.</summary>
     /// <param name="key">The key of the topic.</param>
     public PaxtorTopicMessage(LockKey key) => (Key, IsGap) = (key, true);
 
     /// <summary>The key of the topic.</summary>
     public LockKey Key { get; }
 
-    /// <summary>Whether this is no message, but a notice that messages may have been missed at this place.</summary>
+    /// <summary>Whether this is a gap: a notice that messages may have been missed at this position.</summary>
     [MemberNotNullWhen(false, nameof(Value))]
     public bool IsGap { get; }
 
-    /// <summary>What was published. The subscribers on a node share it, so do not change it.</summary>
+    /// <summary>The published value. All subscribers on a node share the instance, so do not modify it.</summary>
     /// <exception cref="InvalidOperationException">This is a gap.</exception>
     public T? Value =>
         IsGap
