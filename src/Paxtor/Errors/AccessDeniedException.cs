@@ -1,6 +1,8 @@
 namespace Paxtor;
 
-/// <summary>The credential of this node does not allow the request. Nothing was changed.</summary>
+/// <summary>
+/// The exception thrown when the node's credential, PostgreSQL or etcd does not allow a request. Nothing was changed.
+/// </summary>
 /// <param name="message">What is not allowed, and which credential is needed.</param>
 public sealed class AccessDeniedException(string message) : PaxtorException(message)
 {

@@ -1,12 +1,12 @@
 namespace Paxtor;
 
 /// <summary>
-/// A contract, a process class or the type of an argument cannot work, or caller and process have different versions of
-/// it. The message names the type or method, and says what to do.
+/// The exception thrown when a contract, actor class or argument type is invalid, or when the caller and the actor have
+/// incompatible versions of it. The message names the type or method, and the remedy.
 /// </summary>
 public sealed class ContractException : ProcessException
 {
-    /// <summary>Makes an exception.</summary>
+    /// <summary>Creates the exception.</summary>
     /// <param name="message">What is wrong, and what to do.</param>
     /// <param name="inner">The cause, or null.</param>
     public ContractException(string message, Exception? inner = null)

@@ -1,9 +1,9 @@
 namespace Paxtor;
 
-/// <summary>
-/// A key of Paxtor contains a value that Paxtor did not write. Another program uses the same store and prefix. Remove
-/// the key, and give that program another prefix.
-/// </summary>
+/// <summary>The exception thrown when one of Paxtor's store keys holds a value that Paxtor did not write.</summary>
+/// <remarks>
+/// Another program uses the same store and prefix. Remove the key, and give that program a different prefix.
+/// </remarks>
 public sealed class ForeignValueException : PaxtorException
 {
     internal ForeignValueException(string key, Exception reason)

@@ -3,7 +3,8 @@ using Paxtor.Foundation.Text;
 namespace Paxtor;
 
 /// <summary>
-/// A node cannot start because a setting is wrong. The message names the setting and says what to do.
+/// The exception thrown when a node cannot start because a setting is invalid or unusable. The message names the
+/// setting and the remedy.
 /// </summary>
 /// <param name="message">What is wrong, and what to do.</param>
 /// <param name="innerException">The cause, or null.</param>

@@ -2,7 +2,7 @@ using Paxtor.Foundation.Text;
 
 namespace Paxtor;
 
-/// <summary>The base of the exceptions that report a problem of the cluster, not a wrong argument.</summary>
+/// <summary>The base class for exceptions that report a cluster failure, as opposed to an invalid argument.</summary>
 public abstract class PaxtorException : Exception
 {
     /// <summary>Creates the exception.</summary>

@@ -1,6 +1,6 @@
 namespace Paxtor;
 
-/// <summary>The base of the exceptions about processes and calls.</summary>
+/// <summary>The base class for exceptions about actors and calls to them.</summary>
 public abstract class ProcessException : PaxtorException
 {
     private protected ProcessException(string message, Exception? inner = null)

@@ -1,6 +1,6 @@
 namespace Paxtor;
 
-/// <summary>The quorum refuses a change of its voters, or another command has replaced the change.</summary>
+/// <summary>The exception thrown when a change of voters is rejected, or superseded by another change.</summary>
 /// <param name="message">The reason, and what to do.</param>
 public sealed class QuorumChangeException(string message) : PaxtorException(message)
 {

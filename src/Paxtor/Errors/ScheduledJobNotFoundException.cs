@@ -1,5 +1,7 @@
 namespace Paxtor;
 
-/// <summary>The cluster has no scheduled job with a key. Nothing was changed.</summary>
+/// <summary>
+/// The exception thrown when the cluster has no scheduled job with the given key. Nothing was changed.
+/// </summary>
 /// <param name="message">Which key it is, and what to do.</param>
 public sealed class ScheduledJobNotFoundException(string message) : PaxtorException(message);

@@ -8,8 +8,8 @@ using System.Text.Json.Serialization;
 namespace Paxtor;
 
 /// <summary>
-/// The key of a lock or a name, made from a value. Equal values are the same key on every node and in every version of
-/// Paxtor.
+/// The key of a lock, singleton or virtual actor. Equal values produce the same key on every node and in every version
+/// of Paxtor.
 /// </summary>
 /// <remarks>
 /// Values of different kinds are never the same key. The kinds are:
@@ -20,8 +20,8 @@ namespace Paxtor;
 /// <item>Decimals, by value: 1.50m is 1.5m, but neither the integer nor the float.</item>
 /// <item>Half, float and double, by value. All NaNs are the same key.</item>
 /// <item>DateTimeOffset, and DateTime that is UTC or local, by the point in time, whatever the offset.</item>
-/// <item>DateTime of kind Unspecified, which is no point in time. So two DateTimes that <c>==</c> calls equal can be
-/// two keys, because <c>==</c> does not compare <see cref="DateTime.Kind"/>. Databases often return Unspecified: use
+/// <item>DateTime of kind Unspecified, which is not a point in time. Two equal DateTimes can therefore be different
+/// keys, because <c>==</c> ignores <see cref="DateTime.Kind"/>. Databases often return Unspecified: use
 /// <see cref="DateTime.SpecifyKind"/> or a DateTimeOffset.</item>
 /// <item>DateOnly, TimeOnly and TimeSpan. All times are exact to the tick of 100 ns.</item>
 /// <item>Guid; bool; bytes (byte[], memory of bytes), by content.</item>
@@ -29,8 +29,22 @@ namespace Paxtor;
 /// the same items are the same key.</item>
 /// <item>Records, structs and enums with <see cref="PaxtorKeyAttribute"/>.</item>
 /// </list>
-/// Null and all other types are refused with an <see cref="ArgumentException"/>.
+/// Null and all other types are rejected with an <see cref="ArgumentException"/>, as is a key over 64 KiB or 16 levels
+/// of nesting. A lock's key is also limited by <see cref="LockServiceOptions.MaxKeyBytes"/>, and an actor's to 4,096
+/// bytes with its class. Keys appear in logs and traces, so keep secrets out of them.
 /// </remarks>
+/// <example>
+/// <code>
+/// LockKey key = ("invoice", 42);
+/// (string table, int id) = key.As&lt;(string, int)&gt;();
+/// Console.WriteLine($"{key} is row {id} of {table}");
+///
+/// await using LockHandle held = await locks.AcquireAsync(LockKey.From(new Seat("A", 7)));
+///
+/// [PaxtorKey("seat")]
+/// public sealed record Seat(string Row, int Number);
+/// </code>
+/// </example>
 [DebuggerDisplay("{ToString()}")]
 [JsonConverter(typeof(LockKeyJsonConverter))]
 public readonly struct LockKey : IEquatable<LockKey>
@@ -54,21 +68,21 @@ public readonly struct LockKey : IEquatable<LockKey>
     internal static LockKey? Read(ReadOnlySpan<byte> encoded) =>
         KeyText.IsKey(encoded) ? (LockKey?)new LockKey(encoded.ToArray()) : null;
 
-    /// <summary>Makes a key from a value.</summary>
+    /// <summary>Creates a key from a value.</summary>
     /// <param name="value">The value.</param>
     /// <exception cref="ArgumentNullException">The value or a part of it is null.</exception>
-    /// <exception cref="ArgumentException">Values of its type cannot be keys.</exception>
+    /// <exception cref="ArgumentException">The value's type is not supported, or the key is too large.</exception>
     public static LockKey From(object value)
     {
         ArgumentNullException.ThrowIfNull(value);
         return value is LockKey key ? key : new LockKey(KeyEncoder.Encode(value));
     }
 
-    /// <summary>Makes a key from a tuple of values.</summary>
+    /// <summary>Creates a key from a tuple of values.</summary>
     /// <param name="first">The first value.</param>
-    /// <param name="second">The second.</param>
+    /// <param name="second">The second value.</param>
     /// <param name="others">More values.</param>
-    /// <exception cref="ArgumentException">A value is null, or values of its type cannot be keys.</exception>
+    /// <exception cref="ArgumentException">A value is null or of an unsupported type.</exception>
     public static LockKey Tuple(object first, object second, params object[] others)
     {
         ArgumentNullException.ThrowIfNull(others);
@@ -82,9 +96,9 @@ public readonly struct LockKey : IEquatable<LockKey>
         return new LockKey(writer.ToArray());
     }
 
-    /// <summary>Reads the text that <see cref="ToString"/> writes.</summary>
+    /// <summary>Parses a key in the format of <see cref="ToString"/>.</summary>
     /// <param name="text">For example <c>"orders"</c> (in quotation marks), <c>42</c>, <c>("order", 42)</c>.</param>
-    /// <exception cref="FormatException">It is not the text of a key.</exception>
+    /// <exception cref="FormatException">The text is not a valid key, or exceeds 1,048,576 characters.</exception>
     public static LockKey Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
@@ -92,7 +106,7 @@ public readonly struct LockKey : IEquatable<LockKey>
     }
 
     /// <summary>
-    /// Returns the value that the key was made from, the reverse of <see cref="From"/>:
+    /// Returns the value that the key was created from, the reverse of <see cref="From"/>:
     /// <c>var (table, id) = key.As&lt;(string, int)&gt;();</c>
     /// </summary>
     /// <remarks>
@@ -100,7 +114,7 @@ public readonly struct LockKey : IEquatable<LockKey>
     /// with <see cref="PaxtorKeyAttribute"/> is created through its constructor and setters. An enum without that
     /// attribute is read from an integer.
     /// </remarks>
-    /// <typeparam name="T">The type of the value. <see cref="LockKey"/> stands for any part.</typeparam>
+    /// <typeparam name="T">The type of the value. <see cref="LockKey"/> matches any part.</typeparam>
     /// <exception cref="InvalidCastException">The key is not a value of this type.</exception>
     public T As<T>()
     {
@@ -116,7 +130,7 @@ public readonly struct LockKey : IEquatable<LockKey>
             );
     }
 
-    /// <summary>Returns the value as <see cref="As"/> does, if the key is a value of this type.</summary>
+    /// <summary>Tries to convert the key back to a value, as <see cref="As"/> does.</summary>
     /// <typeparam name="T">The type of the value.</typeparam>
     /// <param name="value">The value.</param>
     /// <returns>Whether the key is a value of this type.</returns>
@@ -129,8 +143,8 @@ public readonly struct LockKey : IEquatable<LockKey>
     }
 
     /// <summary>
-    /// Returns the value as text: "orders", 42, 1.5m, 1.5d, ("order", 42), [1, 2], name{1, 2}. <see cref="Parse"/>
-    /// reads it.
+    /// Formats the key as text that <see cref="Parse"/> accepts, such as <c>"orders"</c>, <c>42</c>, <c>1.5m</c>,
+    /// <c>1.5d</c>, <c>("order", 42)</c>, <c>[1, 2]</c> or <c>name{1, 2}</c>.
     /// </summary>
     /// <remarks>
     /// The text is the same in every version, so it can be stored. It escapes control characters, but not other
@@ -161,81 +175,83 @@ public readonly struct LockKey : IEquatable<LockKey>
             );
     }
 
-    /// <summary>Equality of the values.</summary>
+    /// <summary>Returns whether two keys are equal.</summary>
     public static bool operator ==(LockKey left, LockKey right) => left.Equals(right);
 
-    /// <summary>Inequality of the values.</summary>
+    /// <summary>Returns whether two keys differ.</summary>
     public static bool operator !=(LockKey left, LockKey right) => !left.Equals(right);
 
-    /// <summary>A key of a string.</summary>
+    /// <summary>Creates a key from a string.</summary>
     public static implicit operator LockKey(string value)
     {
         ArgumentNullException.ThrowIfNull(value);
         return new(KeyEncoder.Encode(value));
     }
 
-    /// <summary>A key of an integer.</summary>
+    /// <summary>Creates a key from an integer.</summary>
     public static implicit operator LockKey(int value) => new(KeyEncoder.Encode(value));
 
-    /// <summary>A key of an integer.</summary>
+    /// <summary>Creates a key from an integer.</summary>
     public static implicit operator LockKey(long value) => new(KeyEncoder.Encode(value));
 
-    /// <summary>A key of an integer.</summary>
+    /// <summary>Creates a key from an integer.</summary>
     public static implicit operator LockKey(ulong value) => From(value);
 
-    /// <summary>A key of an integer.</summary>
+    /// <summary>Creates a key from an integer.</summary>
     public static implicit operator LockKey(Int128 value) => From(value);
 
-    /// <summary>A key of an integer.</summary>
+    /// <summary>Creates a key from an integer.</summary>
     public static implicit operator LockKey(BigInteger value) => From(value);
 
-    /// <summary>A key of a decimal.</summary>
+    /// <summary>Creates a key from a decimal.</summary>
     public static implicit operator LockKey(decimal value) => From(value);
 
-    /// <summary>A key of a floating-point number.</summary>
+    /// <summary>Creates a key from a floating-point number.</summary>
     public static implicit operator LockKey(double value) => From(value);
 
-    /// <summary>A key of a bool.</summary>
+    /// <summary>Creates a key from a bool.</summary>
     public static implicit operator LockKey(bool value) => From(value);
 
-    /// <summary>A key of a character.</summary>
+    /// <summary>Creates a key from a character.</summary>
     public static implicit operator LockKey(char value) => From(value);
 
-    /// <summary>A key of a GUID.</summary>
+    /// <summary>Creates a key from a GUID.</summary>
     public static implicit operator LockKey(Guid value) => From(value);
 
     /// <summary>
-    /// A key of a point in time or, if <see cref="DateTime.Kind"/> is Unspecified, of a time without a zone.
+    /// Creates a key from a point in time or, if <see cref="DateTime.Kind"/> is Unspecified, from a time without a
+    /// zone.
     /// </summary>
     public static implicit operator LockKey(DateTime value) => From(value);
 
-    /// <summary>A key of a point in time.</summary>
+    /// <summary>Creates a key from a point in time.</summary>
     public static implicit operator LockKey(DateTimeOffset value) => From(value);
 
-    /// <summary>A key of a date.</summary>
+    /// <summary>Creates a key from a date.</summary>
     public static implicit operator LockKey(DateOnly value) => From(value);
 
-    /// <summary>A key of a time of day.</summary>
+    /// <summary>Creates a key from a time of day.</summary>
     public static implicit operator LockKey(TimeOnly value) => From(value);
 
-    /// <summary>A key of a span of time.</summary>
+    /// <summary>Creates a key from a duration.</summary>
     public static implicit operator LockKey(TimeSpan value) => From(value);
 
-    /// <summary>A key of bytes.</summary>
+    /// <summary>Creates a key from bytes.</summary>
     public static implicit operator LockKey(byte[] value) => From(value);
 
-    /// <summary>A key of a list.</summary>
+    /// <summary>Creates a key from a list.</summary>
     public static implicit operator LockKey(object[] value) => From(value);
 
-    /// <summary>A key of a tuple.</summary>
+    /// <summary>Creates a key from a tuple.</summary>
     public static implicit operator LockKey((object First, object Second) value) => From(value);
 
-    /// <summary>A key of a tuple.</summary>
+    /// <summary>Creates a key from a tuple.</summary>
     public static implicit operator LockKey((object First, object Second, object Third) value) => From(value);
 }
 
 /// <summary>
-/// Writes a key in JSON as the text of <see cref="LockKey.ToString"/>. The default value is an empty text.
+/// Converts a key to and from a JSON string in the format of <see cref="LockKey.ToString"/>. The default value is an
+/// empty string.
 /// </summary>
 /// <remarks>Public only so that the application's <see cref="JsonSerializerContext"/> can use it.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]

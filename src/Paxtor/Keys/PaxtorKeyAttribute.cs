@@ -1,8 +1,8 @@
 namespace Paxtor;
 
 /// <summary>
-/// Allows values of a type as keys. The name stands for the type on every node and in every version, so the type itself
-/// may be renamed or moved.
+/// Allows values of a type to be used as keys. The name identifies the type on every node and in every version, so the
+/// type itself can be renamed or moved.
 /// </summary>
 /// <remarks>
 /// The key consists of the name and the values of the public properties with a getter: those of base classes first, in
@@ -12,6 +12,6 @@ namespace Paxtor;
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Struct | AttributeTargets.Enum, Inherited = false)]
 public sealed class PaxtorKeyAttribute(string name) : Attribute
 {
-    /// <summary>The name that stands for the type.</summary>
+    /// <summary>The stable name of the type.</summary>
     public string Name { get; } = name;
 }

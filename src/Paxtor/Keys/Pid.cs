@@ -5,19 +5,19 @@ using System.Text.Json.Serialization;
 namespace Paxtor;
 
 /// <summary>
-/// Identifies a process, or an owner of locks. A pid is unique in the cluster and never used again. Its text is
-/// <c>&lt;name@host#incarnation.number&gt;</c>.
+/// Identifies an actor activation or a lock owner. A pid is unique in the cluster and is never reused.
 /// </summary>
+/// <remarks>Its text form is <c>&lt;name@host#incarnation.number&gt;</c>.</remarks>
 [JsonConverter(typeof(PidJsonConverter))]
 public readonly record struct Pid : IParsable<Pid>
 {
-    /// <summary>Makes a pid.</summary>
+    /// <summary>Creates a pid from its parts.</summary>
     /// <param name="node">
     /// The name of the node, <c>name@host</c>. Not empty, and without white space, control characters, <c>&lt;</c>,
     /// <c>&gt;</c> and <c>#</c>.
     /// </param>
     /// <param name="incarnation">The incarnation of the node, not negative.</param>
-    /// <param name="number">The number of the process in that incarnation, not negative.</param>
+    /// <param name="number">The number of the actor or owner within that incarnation, not negative.</param>
     /// <exception cref="ArgumentException">The node name is malformed.</exception>
     /// <exception cref="ArgumentOutOfRangeException">A number is negative.</exception>
     public Pid(string node, long incarnation, long number)
@@ -43,13 +43,13 @@ public readonly record struct Pid : IParsable<Pid>
         private init;
     }
 
-    /// <summary>The incarnation of the node. Each start of a node has a new one.</summary>
+    /// <summary>The incarnation of the node, which changes each time the node starts.</summary>
     public long Incarnation { get; private init; }
 
-    /// <summary>The number of the process in that incarnation.</summary>
+    /// <summary>The number of the actor or lock owner within the node's incarnation.</summary>
     public long Number { get; private init; }
 
-    /// <summary>Reads the text of a pid.</summary>
+    /// <summary>Parses a pid from its text form.</summary>
     /// <param name="s">The text.</param>
     /// <exception cref="FormatException">The text is not a pid.</exception>
     public static Pid Parse(string s) => Parse(s, null);
@@ -66,7 +66,7 @@ public readonly record struct Pid : IParsable<Pid>
             : throw new FormatException($"'{s}' is not a pid of the form <name@host#incarnation.number>.");
     }
 
-    /// <summary>Reads the text of a pid.</summary>
+    /// <summary>Tries to parse a pid from its text form.</summary>
     /// <param name="s">The text.</param>
     /// <param name="result">The pid.</param>
     /// <returns>Whether the text is a pid.</returns>

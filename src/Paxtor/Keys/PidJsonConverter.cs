@@ -5,7 +5,7 @@ using System.Text.Json.Serialization;
 namespace Paxtor;
 
 /// <summary>
-/// Writes a pid inside other values as its text. The default value, which is not a pid, is empty text.
+/// Converts a pid to and from a JSON string. The default value, which is not a valid pid, is an empty string.
 /// </summary>
 /// <remarks>Public only so that the application's <see cref="JsonSerializerContext"/> can use it.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]

@@ -1,20 +1,20 @@
 namespace Paxtor;
 
 /// <summary>
-/// Calls that acquire locks in other modes than exclusively, and several locks at once. All of them are short forms of
+/// Extension methods for reader-writer locks, semaphores and acquiring several locks at once. They are shorthand for
 /// <see cref="ILocks.LockAsync"/> and <see cref="ILocks.LockAllAsync"/>.
 /// </summary>
 public static class LockExtensions
 {
-    /// <summary>Acquires a lock in a mode. Waits for it in the queue.</summary>
+    /// <summary>Acquires a lock in the given mode, waiting until it is available.</summary>
     /// <param name="locks">The locks.</param>
     /// <param name="key">The key of the lock.</param>
     /// <param name="mode">The mode.</param>
-    /// <param name="timeout">How long to wait at most; null for no limit.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <param name="timeout">The maximum time to wait; null for no limit.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>The handle; dispose it to release the lock.</returns>
     /// <exception cref="TimeoutException">
-    /// The time has passed. If there is no quorum, the inner exception is a <see cref="QuorumUnavailableException"/>.
+    /// The timeout elapsed. If there is no quorum, the inner exception is a <see cref="QuorumUnavailableException"/>.
     /// </exception>
     /// <exception cref="OperationCanceledException">The wait was cancelled.</exception>
     public static Task<LockHandle> AcquireAsync(
@@ -29,15 +29,13 @@ public static class LockExtensions
         return HandleAsync(locks.LockAsync(key, new LockOptions { Mode = mode, Timeout = timeout }, cancellationToken));
     }
 
-    /// <summary>Acquires a lock in a mode if that is possible now, or within a time.</summary>
+    /// <summary>Tries to acquire a lock in the given mode, immediately or within a timeout.</summary>
     /// <param name="locks">The locks.</param>
     /// <param name="key">The key of the lock.</param>
     /// <param name="mode">The mode.</param>
-    /// <param name="timeout">
-    /// How long to wait in the queue at most. Zero, the default: do not wait.
-    /// </param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>The handle, or null when other owners hold the lock.</returns>
+    /// <param name="timeout">The maximum time to wait. The default, zero, does not wait.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>The handle, or null if other owners hold the lock or are next in line.</returns>
     /// <exception cref="QuorumUnavailableException">There is no quorum. The lock is not acquired.</exception>
     /// <exception cref="OperationCanceledException">The wait was cancelled.</exception>
     public static Task<LockHandle?> TryAcquireAsync(
@@ -53,16 +51,15 @@ public static class LockExtensions
     }
 
     /// <summary>
-    /// Acquires several locks at once, all or none. Such calls never cause a deadlock among each other, whatever the
-    /// order of their keys.
+    /// Acquires several locks atomically. Such calls cannot deadlock with each other, whatever the order of their keys.
     /// </summary>
     /// <param name="locks">The locks.</param>
     /// <param name="keys">The keys of the locks, at most 32.</param>
-    /// <param name="timeout">How long to wait at most; null for no limit.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <param name="timeout">The maximum time to wait; null for no limit.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>One handle for all locks; dispose it to release them.</returns>
     /// <exception cref="TimeoutException">
-    /// The time has passed. If there is no quorum, the inner exception is a <see cref="QuorumUnavailableException"/>.
+    /// The timeout elapsed. If there is no quorum, the inner exception is a <see cref="QuorumUnavailableException"/>.
     /// </exception>
     /// <exception cref="OperationCanceledException">The wait was cancelled.</exception>
     public static Task<LockHandle> AcquireAllAsync(
@@ -76,14 +73,12 @@ public static class LockExtensions
         return HandleAsync(locks.LockAllAsync(keys, new LockOptions { Timeout = timeout }, cancellationToken));
     }
 
-    /// <summary>Acquires several locks at once if all of them are free, or become free within a time.</summary>
+    /// <summary>Tries to acquire several locks atomically, immediately or within a timeout.</summary>
     /// <param name="locks">The locks.</param>
     /// <param name="keys">The keys of the locks, at most 32.</param>
-    /// <param name="timeout">
-    /// How long to wait in the queues at most. Zero, the default: do not wait.
-    /// </param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>One handle for all locks, or null when another owner holds one of them.</returns>
+    /// <param name="timeout">The maximum time to wait. The default, zero, does not wait.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>One handle for all locks, or null if another owner holds one of them or is next in line.</returns>
     /// <exception cref="QuorumUnavailableException">There is no quorum. No lock is acquired.</exception>
     /// <exception cref="OperationCanceledException">The wait was cancelled.</exception>
     public static Task<LockHandle?> TryAcquireAllAsync(

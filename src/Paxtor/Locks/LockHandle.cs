@@ -1,18 +1,29 @@
 namespace Paxtor;
 
-/// <summary>The handle of a lock that is held. Dispose it to release the lock. All members are thread-safe.</summary>
+/// <summary>Represents a held lock. Dispose it to release the lock.</summary>
 /// <remarks>
 /// <para>Keep the handle for as long as you need the lock. The <see cref="Token"/> or <see cref="Lost"/> alone does not
 /// keep the lock. If a handle is garbage-collected without being disposed, the node logs a warning, cancels
-/// <see cref="Lost"/> and releases the lock, all within about 30 s. It does not do so with
-/// <see cref="OnLost.FailFast"/>. Nor does it for a <see cref="LockOwner"/> or a process, which release their locks
-/// when they end.</para>
+/// <see cref="Lost"/> and releases the lock, all within about 30 s. This does not apply with
+/// <see cref="OnLost.FailFast"/>, or to the locks of a <see cref="LockOwner"/> or actor, which are released when the
+/// owner is disposed or the actor exits.</para>
 /// <para>As soon as the handle is disposed, <see cref="IsHeld"/> is false. <see cref="DisposeAsync"/> then waits until
-/// all nodes find the lock free, but at most about 2 s, plus the time that it queues behind a burst of other
-/// requests. Without an answer, or if the Raft leader fails before it has replicated the release, the lock stays taken
-/// while the release is retried in the background, until it is certain or the session ends. It does not throw.</para>
+/// all nodes find the lock free, but at most about 2 s, plus the time that it queues behind a burst of other requests.
+/// Without a response, or if the Raft leader fails before it has replicated the release, the lock stays taken while the
+/// release is retried in the background, until it is confirmed or the session expires. Disposal never throws.</para>
 /// <para>A <see cref="LockOwner"/> can have several handles of one lock. The lock is released with the last one.</para>
+/// <para>All members are thread-safe.</para>
 /// </remarks>
+/// <example>
+/// <code>
+/// await using LockHandle? held = await locks.TryAcquireAsync("import");
+/// if (held is not null)
+/// {
+///     // Token lets the resource reject a former owner, and Lost stops the work if the lock is lost.
+///     await feed.ImportAsync(held.Token, held.Lost);
+/// }
+/// </code>
+/// </example>
 public abstract class LockHandle : IAsyncDisposable
 {
     /// <summary>The key of the lock. For several locks acquired at once, it is the list of their keys.</summary>
@@ -24,22 +35,25 @@ public abstract class LockHandle : IAsyncDisposable
     /// <summary>The mode in which the lock is held. <see cref="LockMode.Exclusive"/> after an upgrade.</summary>
     public virtual LockMode Mode => LockMode.Exclusive;
 
-    /// <summary>
-    /// The fencing token, greater than those of all owners before. Send it with each write to the guarded resource. The
-    /// resource must refuse a write with a smaller token than the greatest it has seen.
-    /// </summary>
+    /// <summary>The fencing token, which is greater than that of every previous owner.</summary>
+    /// <remarks>
+    /// Send it with each write. The resource must reject a token that is smaller than the greatest it has seen. Use
+    /// tokens only for writes, since a reader's token can exceed that of an upgradeable owner. Store them as 64-bit
+    /// integers: with PostgreSQL, they start at about 2 × 10^14.
+    /// </remarks>
     public abstract long Token { get; }
 
-    /// <summary>The owner.</summary>
+    /// <summary>The pid of the lock's owner.</summary>
     public abstract Pid Pid { get; }
 
     /// <summary>
-    /// Cancelled when the lock is lost and not released, before another owner can be granted it. Its callbacks should
-    /// be short: the next owner does not wait for them.
+    /// A token that is cancelled when the lock is lost, but not when you release it. If the node loses its session,
+    /// this happens before another owner can acquire the lock, unless the process is paused.
     /// </summary>
     /// <remarks>
-    /// When a session is lost, the tokens of all its locks are cancelled before any callback runs. The callbacks then
-    /// run on up to 1,024 dedicated threads, so a slow one does not delay the signal for other owners.
+    /// Keep callbacks short, because the next owner does not wait for them. When a session is lost, the tokens of all
+    /// its locks are cancelled before any callback runs. The callbacks then run on up to 1,024 dedicated threads, so a
+    /// slow one does not delay the signal for other owners.
     /// </remarks>
     public abstract CancellationToken Lost { get; }
 
@@ -49,25 +63,28 @@ public abstract class LockHandle : IAsyncDisposable
     /// </summary>
     public abstract bool IsHeld { get; }
 
-    /// <summary>Throws unless the lock is held now.</summary>
-    /// <exception cref="LockLostException">It is not held.</exception>
+    /// <summary>Throws if the lock is no longer held.</summary>
+    /// <exception cref="LockLostException">The lock was lost or released.</exception>
     public abstract void ThrowIfLost();
 
     /// <summary>
-    /// Makes an upgradeable lock exclusive: waits until all shared owners have released it, and lets no new ones in.
-    /// It stays exclusive until it is released. Returns at once if it is exclusive already.
+    /// Upgrades an upgradeable lock to exclusive, blocking new readers and waiting for the current ones to release it.
     /// </summary>
-    /// <param name="timeout">How long to wait for shared owners at most; null for no limit.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="TimeoutException">The time has passed. The lock is held as before, and upgradeable.</exception>
-    /// <exception cref="OperationCanceledException">As for <see cref="TimeoutException"/>.</exception>
-    /// <exception cref="LockLostException">The lock is not held any more.</exception>
+    /// <param name="timeout">The maximum time to wait for readers; null for no limit.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="TimeoutException">The timeout elapsed. The lock is still held, and upgradeable.</exception>
+    /// <exception cref="OperationCanceledException">
+    /// The wait was cancelled. The lock is still held, and upgradeable.
+    /// </exception>
+    /// <exception cref="LockLostException">The lock is no longer held.</exception>
     /// <exception cref="InvalidOperationException">
-    /// The lock was not acquired with <see cref="LockMode.Upgradeable"/>, or another upgrade of it is under way.
+    /// The lock was not acquired with <see cref="LockMode.Upgradeable"/>, or another upgrade is in progress.
     /// </exception>
     /// <remarks>
+    /// <para>The lock stays exclusive until it is released. If it is already exclusive, the call returns
+    /// immediately.</para>
     /// <para>The timeout limits only the wait for readers, so without readers even the shortest one succeeds. An
-    /// upgrade that gives up admits readers again before its call completes, unless the quorum does not answer.</para>
+    /// upgrade that gives up admits readers again before its call completes, unless the quorum does not respond.</para>
     /// <para>Shared owners cannot upgrade, because two of them would wait for each other.</para>
     /// </remarks>
     public virtual Task UpgradeAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
@@ -75,9 +92,9 @@ public abstract class LockHandle : IAsyncDisposable
             $"The lock {Key} was not acquired with {nameof(LockMode)}.{nameof(LockMode.Upgradeable)}, so it cannot be upgraded."
         );
 
-    /// <summary>As <see cref="UpgradeAsync"/>, but returns false after the time-out.</summary>
-    /// <param name="timeout">How long to wait at most. Zero, the default: do not wait.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>Tries to upgrade the lock like <see cref="UpgradeAsync"/>, but returns false on timeout.</summary>
+    /// <param name="timeout">The maximum time to wait. The default, zero, does not wait.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>Whether the lock is exclusive now.</returns>
     /// <exception cref="QuorumUnavailableException">There is no quorum. The lock is held as before.</exception>
     public async Task<bool> TryUpgradeAsync(TimeSpan timeout = default, CancellationToken cancellationToken = default)

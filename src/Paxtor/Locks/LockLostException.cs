@@ -1,8 +1,8 @@
 namespace Paxtor;
 
 /// <summary>
-/// The lock is no longer held: it was released, also by an operator, or the node's session ended. Another owner may
-/// have it now or soon.
+/// The exception thrown when a lock is no longer held, because its owner or an operator released it, or the node lost
+/// its session. Another owner may already hold it.
 /// </summary>
 public sealed class LockLostException : PaxtorException
 {

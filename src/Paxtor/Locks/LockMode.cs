@@ -3,10 +3,13 @@ using Paxtor.Foundation.Wire;
 
 namespace Paxtor;
 
-/// <summary>Which other owners may hold a lock at the same time. The default is <see cref="Exclusive"/>.</summary>
+/// <summary>
+/// Specifies which other owners may hold a lock at the same time. The default is <see cref="Exclusive"/>.
+/// </summary>
 /// <remarks>
-/// Requests are served in the order in which the quorum accepted them. So neither readers nor writers are starved. All
-/// modes can be used with one key.
+/// Requests are served in the order in which the quorum accepted them, so neither readers nor writers starve. Modes can
+/// be mixed on one key. Each node that waits for a semaphore, a shared lock or several keys receives every change of
+/// their queues.
 /// </remarks>
 public readonly record struct LockMode
 {
@@ -16,11 +19,11 @@ public readonly record struct LockMode
         Limit = limit;
     }
 
-    /// <summary>No other owner holds the lock.</summary>
+    /// <summary>A write lock, which admits no other owner.</summary>
     public static LockMode Exclusive => default;
 
     /// <summary>
-    /// Other shared owners may hold the lock, for example all readers. Exclusive owners wait for them.
+    /// A read lock, which admits other readers and one upgradeable owner. Exclusive requests wait for all of them.
     /// </summary>
     /// <remarks>
     /// Two nested shared requests from separate calls deadlock if a writer queues between them, because the queue is
@@ -29,12 +32,12 @@ public readonly record struct LockMode
     public static LockMode Shared { get; } = new(LockKind.Shared);
 
     /// <summary>
-    /// Shared owners may hold the lock, but only one upgradeable owner. It can become exclusive:
-    /// <see cref="LockHandle.UpgradeAsync"/>.
+    /// A read lock that <see cref="LockHandle.UpgradeAsync"/> can upgrade to exclusive. It admits readers, but no other
+    /// upgradeable owner.
     /// </summary>
     public static LockMode Upgradeable { get; } = new(LockKind.Upgradeable);
 
-    /// <summary>The number of owners for a semaphore, otherwise 0.</summary>
+    /// <summary>The maximum number of owners of a semaphore, or 0 for other modes.</summary>
     public int Limit { get; }
 
     internal LockKind Kind { get; }
@@ -42,12 +45,11 @@ public readonly record struct LockMode
     /// <summary>Whether entries of this mode stand among the shared ones of a queue.</summary>
     internal bool IsShared => Kind == LockKind.Shared;
 
-    /// <summary>At most <paramref name="limit"/> owners hold the lock.</summary>
+    /// <summary>Returns a mode that admits at most <paramref name="limit"/> owners at a time.</summary>
     /// <param name="limit">
-    /// The number of owners. Use the same one everywhere. During a change from one number to another, each request
-    /// counts the owners by its own.
+    /// The maximum number of owners. Use the same value everywhere; while values differ, each request applies its own.
     /// </param>
-    /// <exception cref="ArgumentOutOfRangeException">The number is less than 1.</exception>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="limit"/> is less than 1.</exception>
     public static LockMode Semaphore(int limit)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(limit, 1);

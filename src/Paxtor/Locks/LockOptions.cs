@@ -1,6 +1,17 @@
 namespace Paxtor;
 
-/// <summary>The options of a request for a lock.</summary>
+/// <summary>Options for a lock request.</summary>
+/// <example>
+/// <code>
+/// LockOptions options = new() { Block = false, NoQuorum = NoQuorum.Return };
+/// LockResult result = await locks.LockAsync("import", options);
+/// await using LockHandle? held = result.Handle;
+/// if (held is not null)
+///     await feed.ImportAsync(held.Token, held.Lost);
+/// else if (result.Status == LockStatus.Held)
+///     Console.WriteLine($"Held by {result.Holder}");
+/// </code>
+/// </example>
 public sealed record LockOptions
 {
     private static readonly LockOptions DoNotWait = new() { Block = false, NoQuorum = NoQuorum.Fail };
@@ -8,32 +19,31 @@ public sealed record LockOptions
     internal static LockOptions Default { get; } = new();
 
     /// <summary>
-    /// Which other owners may hold the lock at the same time. Default <see cref="LockMode.Exclusive"/>.
+    /// Which other owners may hold the lock at the same time. The default is <see cref="LockMode.Exclusive"/>.
     /// </summary>
     public LockMode Mode { get; init; }
 
-    /// <summary>
-    /// Whether to wait in the queue while another owner has the lock. When false, the request waits for no owner.
-    /// Default true.
-    /// </summary>
+    /// <summary>Whether to wait while another owner holds the lock. The default is true.</summary>
     public bool Block { get; init; } = true;
 
-    /// <summary>The behaviour while there is no quorum. Default <see cref="NoQuorum.Retry"/>.</summary>
+    /// <summary>The behaviour while there is no quorum. The default is <see cref="NoQuorum.Retry"/>.</summary>
     public NoQuorum NoQuorum { get; init; }
 
     /// <summary>
-    /// The treatment of code that goes on after the lock was lost. Default <see cref="OnLost.Fence"/>.
+    /// What happens to code that keeps running after the lock is lost. The default is <see cref="OnLost.Fence"/>.
     /// </summary>
     public OnLost OnLost { get; init; }
 
     /// <summary>
-    /// The longest wait, counted from the call. After it, <see cref="TimeoutException"/> is thrown. Null, the default,
-    /// and <see cref="System.Threading.Timeout.InfiniteTimeSpan"/> mean no limit. A request that no quorum has answered
-    /// yet waits for up to 2 s, even if this is shorter. So the exception can say whether there is a quorum. A
-    /// request in the queue takes up to 1 s more to leave it, and gets the lock if its turn has come by then.
+    /// The maximum time to wait, measured from the call, before <see cref="TimeoutException"/> is thrown. Null, the
+    /// default, and <see cref="System.Threading.Timeout.InfiniteTimeSpan"/> mean no limit.
     /// </summary>
     /// <remarks>
-    /// During a burst, requests queue inside the node. That time does not count while the store keeps answering.
+    /// <para>Even with a shorter timeout, a request waits up to 2 s for its first response, so that the exception can
+    /// report whether there is a quorum. A queued request takes up to 1 s more to leave the queue, and acquires the
+    /// lock if its turn comes meanwhile.</para>
+    /// <para>During a burst, requests queue inside the node. That time does not count while the store keeps
+    /// responding.</para>
     /// </remarks>
     public TimeSpan? Timeout { get; init; }
 

@@ -3,12 +3,12 @@ using Paxtor.Foundation;
 namespace Paxtor;
 
 /// <summary>
-/// An owner of locks with its own pid. It can hold many locks at once, and is reentrant: if it has the lock already, it
-/// gets another handle at once. All members are thread-safe.
+/// A reentrant lock owner that has its own pid and can hold many locks. Requesting a lock that it already holds returns
+/// another handle immediately.
 /// </summary>
 /// <remarks>
-/// <para>A lock is released with the last of its handles. Requests that the owner makes at the same time for one key
-/// share one entry in the queue. Disposing the owner ends its requests and releases all its locks.</para>
+/// <para>A lock is released with the last of its handles. Concurrent requests for one key share a queue entry.
+/// Disposing the owner aborts its pending requests and releases all its locks. All members are thread-safe.</para>
 /// <para>An owner can request a lock again in the same or a weaker mode, and the lock keeps the stronger one. If an
 /// exclusive owner requests it as upgradeable, <see cref="LockHandle.UpgradeAsync"/> returns immediately. A stronger
 /// mode throws <see cref="InvalidOperationException"/>, because the owner would wait for itself.</para>

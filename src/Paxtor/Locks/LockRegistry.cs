@@ -1,10 +1,10 @@
 namespace Paxtor;
 
 /// <summary>
-/// A registry in which the owner of a lock has the lock's key as its name. Each use asks the quorum for the owner.
+/// An actor registry that resolves a key to the owner of the lock with that key. Each lookup queries the quorum.
 /// </summary>
 /// <remarks>
-/// An owner that is not a process, such as a call of <see cref="ILocks"/> outside of one, has a pid but takes no
+/// An owner that is not an actor, such as an <see cref="ILocks"/> call from other code, has a pid but receives no
 /// messages.
 /// </remarks>
 /// <param name="locks">The locks.</param>
@@ -15,10 +15,10 @@ public sealed class LockRegistry(ILocks locks) : IProcessRegistry
         await locks.WhereIsAsync(LockKey.From(key), cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
 }
 
-/// <summary>References to the owners of locks.</summary>
+/// <summary>Extension methods that address an actor by a lock that it holds.</summary>
 public static class LockReferences
 {
-    /// <summary>Makes a reference to the process that owns a lock. Each use finds the present owner.</summary>
+    /// <summary>Creates a reference to the actor that owns a lock. Each use resolves the current owner.</summary>
     /// <param name="locks">The locks.</param>
     /// <param name="key">The key of the lock.</param>
     public static ProcessRef Via(this ILocks locks, LockKey key)

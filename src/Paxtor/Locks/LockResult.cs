@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Paxtor;
 
-/// <summary>The result of a request for a lock.</summary>
+/// <summary>The result of a lock request.</summary>
 public readonly record struct LockResult
 {
     private LockResult(LockStatus status, LockHandle? handle, Pid? holder)
@@ -15,17 +15,17 @@ public readonly record struct LockResult
     /// <summary>The status: acquired, held by another owner, or no quorum.</summary>
     public LockStatus Status { get; }
 
-    /// <summary>The handle of the lock when it was acquired, else null. Dispose it to release the lock.</summary>
+    /// <summary>The handle if the lock was acquired; otherwise null. Dispose it to release the lock.</summary>
     public LockHandle? Handle { get; }
 
-    /// <summary>The owner of the lock when another owner has it, else null.</summary>
+    /// <summary>The pid of the other owner if the status is <see cref="LockStatus.Held"/>; otherwise null.</summary>
     public Pid? Holder { get; }
 
     /// <summary>Whether the lock was acquired.</summary>
     [MemberNotNullWhen(true, nameof(Handle))]
     public bool IsAcquired => Status == LockStatus.Acquired && Handle is not null;
 
-    /// <summary>Creates the result "acquired".</summary>
+    /// <summary>Creates a result for a lock that was acquired.</summary>
     /// <param name="handle">The handle of the lock.</param>
     public static LockResult Acquired(LockHandle handle)
     {
@@ -33,10 +33,10 @@ public readonly record struct LockResult
         return new LockResult(LockStatus.Acquired, handle, null);
     }
 
-    /// <summary>Creates the result "held by another owner".</summary>
+    /// <summary>Creates a result for a lock that another owner holds.</summary>
     /// <param name="holder">The owner of the lock.</param>
     public static LockResult HeldBy(Pid holder) => new(LockStatus.Held, null, holder);
 
-    /// <summary>The result "no quorum".</summary>
+    /// <summary>The result of a request that found no quorum.</summary>
     public static LockResult NoQuorum { get; } = new(LockStatus.NoQuorum, null, null);
 }

@@ -1,23 +1,23 @@
 namespace Paxtor;
 
-/// <summary>The limits of a node's locks.</summary>
+/// <summary>Limits for a node's locks, read from the configuration section <c>Paxtor:Locks</c>.</summary>
 public sealed record LockServiceOptions
 {
-    /// <summary>
-    /// The size limit of a key, in canonical bytes. Default 1,024. A string takes its UTF-8 bytes and 2 or 3 more.
-    /// </summary>
+    /// <summary>The maximum size of an encoded lock key, from 16 to 3,072 bytes. The default is 1,024.</summary>
+    /// <remarks>A string takes its UTF-8 length plus 2 or 3 bytes.</remarks>
     public int MaxKeyBytes { get; init; } = 1024;
 
-    /// <summary>
-    /// The limit for this node's waiting requests, and also for its entries in queues. Default 100,000.
-    /// </summary>
+    /// <summary>The maximum number of lock requests on this node, at least 1. The default is 100,000.</summary>
+    /// <remarks>Waiting requests and queue entries, which include held locks, are counted separately.</remarks>
     public int MaxRequests { get; init; } = 100_000;
 
-    /// <summary>The wait after which a request is logged, once. Default 30 s.</summary>
+    /// <summary>
+    /// How long a request may wait before it is logged, once: more than zero and at most one day. The default is 30 s.
+    /// </summary>
     public TimeSpan SlowWait { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Checks the values.</summary>
-    /// <exception cref="ArgumentException">One is out of range; the message names it.</exception>
+    /// <summary>Validates the options.</summary>
+    /// <exception cref="ArgumentException">A value is out of range; the message names it.</exception>
     public void Validate()
     {
         if (MaxKeyBytes is < 16 or > 3072)

@@ -1,9 +1,9 @@
 namespace Paxtor;
 
-/// <summary>The behaviour of a request for a lock while there is no quorum.</summary>
+/// <summary>Specifies how a lock request behaves while there is no quorum.</summary>
 public enum NoQuorum
 {
-    /// <summary>The request goes on trying until its time-out. The default.</summary>
+    /// <summary>The request retries until its timeout. This is the default.</summary>
     Retry,
 
     /// <summary>

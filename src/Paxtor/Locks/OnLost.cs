@@ -1,20 +1,26 @@
 namespace Paxtor;
 
-/// <summary>The treatment of code that goes on after its lock was lost.</summary>
+/// <summary>Specifies what happens to code that keeps running after its ownership is lost.</summary>
 public enum OnLost
 {
     /// <summary>
-    /// The code gets only the signal <see cref="LockHandle.Lost"/>. The guarded resource must refuse the old fencing
-    /// token. The default for locks.
+    /// Only cancels <see cref="LockHandle.Lost"/>, and relies on the resource to reject the stale fencing token. This
+    /// is the default for locks.
     /// </summary>
     Fence,
 
     /// <summary>
-    /// The node is ended if the lock is not released soon after the signal. The limit is two fifths of the session's
-    /// margin, 400 ms by default. So the node ends before another owner is granted the lock. The other three fifths
-    /// allow for clocks that drift apart within one time to live. A node that is disposed waits for a whole margin. If
-    /// the lock is still not released, it stays held until the program exits or the session expires, and a program that
-    /// still holds it at the session's deadline is ended.
+    /// Also terminates the process if the owner does not stop in time, so that it never overlaps with its successor
+    /// unless the process was paused. This is the default for singletons and virtual actors.
     /// </summary>
+    /// <remarks>
+    /// <para>After <see cref="LockHandle.Lost"/> is cancelled, the owner has <see cref="PaxtorOptions.SessionGrace"/>
+    /// plus 40% of <see cref="PaxtorOptions.SessionMargin"/> (400 ms by default) to release the lock. The rest of the
+    /// margin allows for clock drift. A process that resumes from a long pause is already late, and may be terminated
+    /// even if it reacts promptly.</para>
+    /// <para>Dispose the handle before its node. A node that is being disposed waits one full margin; after that, the
+    /// lock stays held until the process exits or the session expires, which terminates a process that still holds
+    /// it.</para>
+    /// </remarks>
     FailFast,
 }

@@ -8,26 +8,30 @@ using Paxtor.Locks;
 namespace Paxtor;
 
 /// <summary>
-/// Writes files that several nodes share, for example over NFS. A write with a smaller fencing token than that of the
-/// last write is refused.
+/// Writes files that several nodes share, for example over NFS, and rejects writes with a stale fencing token.
 /// </summary>
 /// <remarks>
-/// <para>A file is replaced as a whole. Readers see the old or the new content, also after a crash at any point. When
-/// the task has completed, the content is on the disk.</para>
-/// <para>The token is kept beside the file, in <c>name.fence</c>. That file is also locked during the replacement. So
-/// the storage must support file locks, as NFS from version 4 on does.</para>
-/// <para>On Windows, a write waits up to 10 s for readers that have opened the file without
-/// <see cref="FileShare.Delete"/>.</para>
-/// <para>Symbolic links are followed: the file that they lead to is replaced, and its token is kept beside it.</para>
-/// <para>The target of a symbolic link keeps its mode, and the link remains. Hard links do not share a token, and the
-/// other names keep the old content. On Linux, a device, a pipe, or a file that has several names and no token under
-/// this one is rejected with an <see cref="IOException"/>.</para>
-/// <para>All writers of a file must use this class and the same lock, and the token file must not be deleted. Readers
-/// need nothing special, except on Windows: <c>File.OpenRead</c> and <c>File.ReadAllText</c> do not share deletion, so
-/// a write that they block for 10 s throws an <see cref="IOException"/> and keeps the old content.</para>
+/// <para>The file is replaced atomically: readers see the old or the new content, even after a crash. When the task
+/// completes, the content is synced to disk.</para>
+/// <para>The token is stored next to the file in <c>name.fence</c>, which must not be deleted. That file is locked
+/// during the replacement, so the storage must support file locks, as NFS 4 and later do. All writers must use this
+/// class and the same lock.</para>
+/// <para>Symbolic links are followed and preserved: the target is replaced, keeps its mode, and has the token next to
+/// it. Hard links do not share a token, and the other names keep the old content. On Linux, a device, a pipe, or a file
+/// that has several names and no token under this one is rejected with an <see cref="IOException"/>.</para>
+/// <para>On Windows, a write waits up to 10 s for readers that opened the file without <see cref="FileShare.Delete"/>,
+/// as <c>File.OpenRead</c> and <c>File.ReadAllText</c> do. It then throws an <see cref="IOException"/> and keeps the
+/// old content.</para>
 /// <para>An NFS server revokes the file lock of a silent client, usually after 90 s. A writer that is paused for longer
 /// during the replacement can still overwrite a later file.</para>
 /// </remarks>
+/// <example>
+/// <code>
+/// await using LockHandle held = await locks.AcquireAsync("report");
+/// string json = JsonSerializer.Serialize(invoice);
+/// await FencedFile.WriteAllTextAsync("/mnt/reports/today.json", json, held);
+/// </code>
+/// </example>
 public static class FencedFile
 {
     private const int TokenDigits = 19;
@@ -44,12 +48,12 @@ public static class FencedFile
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>Replaces a file by a text in UTF-8, or creates it.</summary>
+    /// <summary>Atomically creates or replaces a file with UTF-8 text.</summary>
     /// <inheritdoc cref="WriteAsync(string, Func{Stream, CancellationToken, Task}, LockHandle, CancellationToken)"/>
     /// <param name="path">The file.</param>
     /// <param name="contents">The text.</param>
     /// <param name="held">The lock that guards the file. It must be exclusive.</param>
-    /// <param name="cancellationToken">Cancels the write, until the file is replaced.</param>
+    /// <param name="cancellationToken">Cancels the write, unless the file has already been replaced.</param>
     public static Task WriteAllTextAsync(
         string path,
         string contents,
@@ -61,12 +65,12 @@ public static class FencedFile
         return WriteAllBytesAsync(path, Encoding.UTF8.GetBytes(contents), held, cancellationToken);
     }
 
-    /// <summary>Replaces a file by bytes, or creates it.</summary>
+    /// <summary>Atomically creates or replaces a file with the given bytes.</summary>
     /// <inheritdoc cref="WriteAsync(string, Func{Stream, CancellationToken, Task}, LockHandle, CancellationToken)"/>
     /// <param name="path">The file.</param>
     /// <param name="bytes">The bytes.</param>
     /// <param name="held">The lock that guards the file. It must be exclusive.</param>
-    /// <param name="cancellationToken">Cancels the write, until the file is replaced.</param>
+    /// <param name="cancellationToken">Cancels the write, unless the file has already been replaced.</param>
     public static Task WriteAllBytesAsync(
         string path,
         ReadOnlyMemory<byte> bytes,
@@ -74,20 +78,20 @@ public static class FencedFile
         CancellationToken cancellationToken = default
     ) => WriteAsync(path, (file, stop) => file.WriteAsync(bytes, stop).AsTask(), held, cancellationToken);
 
-    /// <summary>Replaces a file by what a function writes, or creates it.</summary>
+    /// <summary>Atomically creates or replaces a file with the content that a callback writes.</summary>
     /// <param name="path">The file.</param>
     /// <param name="write">Writes the new content. It may dispose the stream.</param>
     /// <param name="held">The lock that guards the file. It must be exclusive.</param>
-    /// <param name="cancellationToken">Cancels the write, until the file is replaced.</param>
+    /// <param name="cancellationToken">Cancels the write, unless the file has already been replaced.</param>
     /// <exception cref="StaleTokenException">
     /// A later owner of the lock has written the file. It is unchanged.
     /// </exception>
-    /// <exception cref="LockLostException">The lock is not held any more. The file is unchanged.</exception>
+    /// <exception cref="LockLostException">The lock is no longer held. The file is unchanged.</exception>
     /// <exception cref="TimeoutException">
     /// Another process has been replacing the file for 30 s. The file is unchanged.
     /// </exception>
     /// <exception cref="IOException">
-    /// The file system refuses the write, or cannot make it durable. The file is unchanged, unless the message says
+    /// The file system rejects the write, or cannot make it durable. The file is unchanged, unless the message says
     /// otherwise.
     /// </exception>
     public static Task WriteAsync(
@@ -109,12 +113,13 @@ public static class FencedFile
     }
 
     /// <summary>
-    /// Replaces a file, or creates it, for an owner on another machine that has sent its <see cref="LockFence"/>.
+    /// Atomically creates or replaces a file, using the fencing token of a virtual actor, a singleton or a remote
+    /// owner's <see cref="LockFence"/>.
     /// </summary>
     /// <param name="path">The file.</param>
     /// <param name="write">Writes the new content. It may dispose the stream.</param>
     /// <param name="token">The fencing token of the owner.</param>
-    /// <param name="cancellationToken">Cancels the write, until the file is replaced.</param>
+    /// <param name="cancellationToken">Cancels the write, unless the file has already been replaced.</param>
     /// <exception cref="StaleTokenException">
     /// A later owner of the lock has written the file. It is unchanged.
     /// </exception>
@@ -122,7 +127,7 @@ public static class FencedFile
     /// Another process has been replacing the file for 30 s. The file is unchanged.
     /// </exception>
     /// <exception cref="IOException">
-    /// The file system refuses the write, or cannot make it durable. The file is unchanged, unless the message says
+    /// The file system rejects the write, or cannot make it durable. The file is unchanged, unless the message says
     /// otherwise.
     /// </exception>
     public static async Task WriteAsync(

@@ -3,24 +3,25 @@ using System.Net;
 namespace Paxtor;
 
 /// <summary>
-/// Sends HTTP requests under a lock. They carry its key and fencing token in the header
-/// <see cref="LockFence.HeaderName"/>, so that the server can refuse those of an earlier owner.
+/// Extension methods that send HTTP requests under a lock. The <see cref="LockFence.HeaderName"/> header carries the
+/// key and fencing token, so that the server can reject a former owner.
 /// </summary>
 public static class FencedHttpExtensions
 {
-    /// <summary>
-    /// Sends a request under a lock. If the lock is lost meanwhile, the request is cancelled. The server may have
-    /// carried it out all the same.
-    /// </summary>
+    /// <summary>Sends a request under a lock.</summary>
     /// <param name="client">The client.</param>
     /// <param name="request">The request.</param>
     /// <param name="held">The handle of the lock.</param>
     /// <param name="cancellationToken">Cancels the request.</param>
-    /// <exception cref="LockLostException">The lock is not held any more.</exception>
+    /// <exception cref="LockLostException">The lock is no longer held.</exception>
     /// <exception cref="StaleTokenException">
-    /// The server has refused the request, because another owner has got the lock.
+    /// The server rejected the request because its fencing token is stale.
     /// </exception>
     /// <exception cref="HttpRequestException">The server cannot be reached, or the connection broke.</exception>
+    /// <remarks>
+    /// If the lock is lost while the request is in flight, the request is cancelled, but the server may still have
+    /// executed it.
+    /// </remarks>
     public static async Task<HttpResponseMessage> SendAsync(
         this HttpClient client,
         HttpRequestMessage request,
@@ -69,7 +70,7 @@ public static class FencedHttpExtensions
     /// <summary>Sends a POST request under a lock.</summary>
     /// <inheritdoc cref="SendAsync"/>
     /// <param name="client">The client.</param>
-    /// <param name="uri">The address, absolute or below the client's base address.</param>
+    /// <param name="uri">The URI, absolute or relative to the client's base address.</param>
     /// <param name="content">The content, such as <c>JsonContent.Create(invoice)</c>.</param>
     /// <param name="held">The handle of the lock.</param>
     /// <param name="cancellationToken">Cancels the request.</param>

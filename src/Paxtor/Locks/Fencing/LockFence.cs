@@ -6,8 +6,7 @@ using Paxtor.Foundation.Text;
 namespace Paxtor;
 
 /// <summary>
-/// The key and the fencing token of a lock, to send along with a request or a message. The receiver can then refuse
-/// what an earlier owner of the lock has sent.
+/// A lock's key and fencing token. Send it with a request or message, so that the receiver can reject a former owner.
 /// </summary>
 /// <param name="Key">The key of the lock. For several locks acquired at once, it is the list of their keys.</param>
 /// <param name="Token">The fencing token of the owner.</param>
@@ -29,11 +28,12 @@ public readonly record struct LockFence(LockKey Key, long Token)
 
     private bool IsOfSeveral { get; init; }
 
-    /// <summary>
-    /// Makes it from a lock that is held. Prefer this to the constructor: the next owner then gets the lock only when
-    /// the fence has become invalid.
-    /// </summary>
+    /// <summary>Creates a fence from a held lock.</summary>
     /// <param name="held">The handle of the lock.</param>
+    /// <remarks>
+    /// Prefer this method to the constructor: it ensures that the next owner acquires the lock only after the fence has
+    /// become invalid.
+    /// </remarks>
     public static LockFence Of(LockHandle held)
     {
         ArgumentNullException.ThrowIfNull(held);
@@ -41,9 +41,9 @@ public readonly record struct LockFence(LockKey Key, long Token)
         return new LockFence(held.Key, held.Token) { IsOfSeveral = held.Keys.Count > 1 };
     }
 
-    /// <summary>Reads the text that <see cref="ToString"/> writes.</summary>
+    /// <summary>Parses a fence in the format of <see cref="ToString"/>.</summary>
     /// <param name="text">The text.</param>
-    /// <exception cref="FormatException">It is no such text.</exception>
+    /// <exception cref="FormatException">The text is not a valid fence.</exception>
     public static LockFence Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
@@ -64,12 +64,12 @@ public readonly record struct LockFence(LockKey Key, long Token)
     }
 
     /// <summary>
-    /// Reads the text that <see cref="ToString"/> writes. ASP.NET Core calls it for parameters with
-    /// <c>[FromHeader(Name = LockFence.HeaderName)]</c>.
+    /// Tries to parse a fence in the format of <see cref="ToString"/>. ASP.NET Core calls this method to bind
+    /// parameters with <c>[FromHeader(Name = LockFence.HeaderName)]</c>.
     /// </summary>
     /// <param name="text">The text.</param>
     /// <param name="fence">The fence, or the default value.</param>
-    /// <returns>Whether it is such a text.</returns>
+    /// <returns>Whether the text is a valid fence.</returns>
     public static bool TryParse([NotNullWhen(true)] string? text, out LockFence fence)
     {
         fence = default;

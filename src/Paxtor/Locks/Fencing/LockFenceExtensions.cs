@@ -2,20 +2,18 @@ using Paxtor.Locks;
 
 namespace Paxtor;
 
-/// <summary>Checks fences that other programs have sent.</summary>
+/// <summary>Extension methods that validate fences received from other applications.</summary>
 public static class LockFenceExtensions
 {
-    /// <summary>
-    /// Throws unless the sender of a fence still holds its lock exclusively. Asks the quorum, so the answer is the same
-    /// on every node, and after a restart. Thread-safe.
-    /// </summary>
-    /// <param name="locks">The locks of the cluster in which the sender has got its lock.</param>
+    /// <summary>Throws unless the sender of a fence still holds its lock exclusively. Thread-safe.</summary>
+    /// <param name="locks">The locks of the cluster in which the sender acquired its lock.</param>
     /// <param name="fence">The fence that was sent.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <remarks>
-    /// <para>The lock can be lost just after the check. So also pass the token to your database.</para>
-    /// <para>It reads a few entries, however many wait for the lock. With your own implementation of
-    /// <see cref="ILocks"/>, it reads the whole queue.</para>
+    /// <para>The check queries the quorum, so the result is the same on every node and after a restart. The lock can be
+    /// lost right afterwards, so also pass the fencing token to your database.</para>
+    /// <para>It reads only a few queue entries, regardless of the number of waiters. With a custom <see cref="ILocks"/>
+    /// implementation, it reads the whole queue.</para>
     /// </remarks>
     /// <exception cref="StaleTokenException">The lock has another owner, or none.</exception>
     /// <exception cref="ArgumentException">The lock is not exclusive, so others may write too.</exception>

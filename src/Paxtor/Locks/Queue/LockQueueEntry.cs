@@ -1,14 +1,14 @@
 namespace Paxtor;
 
-/// <summary>One entry in the queue of a lock.</summary>
+/// <summary>An owner or waiter in the queue of a lock.</summary>
 /// <param name="Pid">The owner of the lock, or the waiter.</param>
-/// <param name="Token">Its fencing token, which a waiter will have as the owner.</param>
-/// <param name="AskedAt">The time of the request, by the clock of its node. Only informational.</param>
-/// <param name="IsHolder">Whether it is an owner, and not a waiter. Several can be, in other modes than exclusive.</param>
+/// <param name="Token">The fencing token, which a waiter keeps when it becomes the owner.</param>
+/// <param name="AskedAt">The time of the request, by the clock of its node. For information only.</param>
+/// <param name="IsHolder">Whether the entry holds the lock. In non-exclusive modes, several can.</param>
 /// <param name="OwnsSince">
-/// The time since which the owner has the lock, by the clock of its node and to within a second. Null for waiters. An
-/// owner that waited for a second or more records the time in the store right after the grant. Until then, the time of
-/// its request is shown.
+/// When the owner acquired the lock, by the clock of its node and to within a second. Null for waiters. An owner that
+/// waited for a second or more records the time in the store right after the grant. Until then, the time of its request
+/// is shown.
 /// </param>
 public sealed record LockQueueEntry(
     Pid Pid,
@@ -18,21 +18,22 @@ public sealed record LockQueueEntry(
     DateTimeOffset? OwnsSince
 )
 {
-    /// <summary>The mode in which the owner holds the lock, or the waiter will.</summary>
+    /// <summary>The mode in which the lock is held or requested.</summary>
     public LockMode Mode { get; init; }
 
-    /// <summary>Whether it is an owner that waits for shared owners, to hold the lock exclusively.</summary>
+    /// <summary>Whether this owner is waiting for readers in order to upgrade to an exclusive lock.</summary>
     public bool IsUpgrading => UpgradingSince > 0;
 
     /// <summary>
-    /// The other pids with which the caller of a waiting request holds locks. It will not release those before it gets
-    /// this one. Each call of <see cref="ILocks"/> has another pid. Empty until the request has waited for a
-    /// second.
+    /// The other pids under which this waiter's caller holds locks, which it will not release while it waits.
     /// </summary>
+    /// <remarks>
+    /// Each <see cref="ILocks"/> call has its own pid. The list is empty until the request has waited for a second.
+    /// </remarks>
     public IReadOnlyList<Pid> CallerPids { get; init; } = [];
 
     /// <summary>
-    /// The method that asked for the lock, such as <c>Shop.Billing.SendAsync</c>. Null until the request has waited for
+    /// The method that requested the lock, such as <c>Shop.Billing.SendAsync</c>. Null until the request has waited for
     /// a second, and for callers that hold no other lock.
     /// </summary>
     public string? Call { get; init; }
