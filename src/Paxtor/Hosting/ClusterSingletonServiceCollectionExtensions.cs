@@ -11,41 +11,44 @@ using Paxtor.Trimming;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Adds hosted services that run on exactly one node of a cluster.</summary>
+/// <summary>
+/// Extension methods that register singletons and scheduled jobs: hosted services that run on one node at a time.
+/// </summary>
 public static class ClusterSingletonServiceCollectionExtensions
 {
     /// <summary>
-    /// Adds a <see cref="BackgroundService"/> that runs on only one node of the cluster at a time. Its stopping token
-    /// is cancelled when the node loses the ownership. Call this method on every node that may run the service. The
-    /// application must also call <c>AddPaxtor</c>.
+    /// Registers a singleton: a <see cref="BackgroundService"/> that runs on one elected node at a time. Call this
+    /// method and <c>AddPaxtor</c> on every node that may run it.
     /// </summary>
     /// <typeparam name="TService">
-    /// An ordinary background service. Each tenure has its own scope and its own instance, which are disposed at its
-    /// end. <see cref="SingletonTenure"/> can be injected. It has the key, the fencing token and the lost signal. Do
-    /// not add the service by <c>AddHostedService</c> too.
+    /// The background service. Each tenure has its own scope and instance, which are disposed afterwards. Inject
+    /// <see cref="SingletonTenure"/> for the fencing token. Do not also register the class with
+    /// <c>AddHostedService</c>.
     /// </typeparam>
-    /// <param name="services">The services.</param>
+    /// <param name="services">The service collection.</param>
     /// <param name="key">
-    /// The key, different for each singleton of a cluster. The owner of the lock with this key runs the service, so do
-    /// not use the same key for another lock.
+    /// The singleton's key, unique in the cluster. The owner of the lock with this key runs the service, so do not use
+    /// it for another lock.
     /// </param>
-    /// <param name="configure">Sets the options. Null for the defaults.</param>
+    /// <param name="configure">Configures the options; null for the defaults.</param>
     /// <param name="cluster">
-    /// The name that <c>AddPaxtor</c> gave the node. Null for the default node. The health check of a named node is
+    /// The name passed to <c>AddPaxtor</c>. Null for the default node. The health check of a named node is
     /// <c>paxtor.name.singletons</c>.
     /// </param>
     /// <exception cref="InvalidOperationException">Another singleton has this key.</exception>
-    /// <exception cref="ArgumentException">The key is the default value, or an option is wrong.</exception>
+    /// <exception cref="ArgumentException">The key is the default value, or an option is invalid.</exception>
     /// <remarks>
-    /// <para>The start of the host does not wait for the service or a quorum. When the host stops, it stops the service
-    /// first, as it does with every hosted service. Then the node releases the ownership, and the node that has waited
-    /// longest takes over at once. If a node dies, another takes over after the session's time to live.</para>
-    /// <para>When the ownership is lost, the stopping token is cancelled before another node can own the singleton. If
-    /// the service does not end in time, its node ends (<see cref="ClusterSingletonOptions.OnLost"/>).</para>
-    /// <para>When the service returns, this tenure needs no more work
-    /// (<see cref="ClusterSingletonOptions.WhenCompleted"/>). When it throws, the node releases the ownership and
-    /// pauses before it tries again (<see cref="ClusterSingletonOptions.BackOff"/>). During the pause the health check
-    /// <c>paxtor.singletons</c> is degraded. The host goes on.</para>
+    /// <para>Host startup waits for neither the election nor a quorum. On graceful shutdown, the service stops first,
+    /// and then the node that has waited longest takes over immediately. After a crash, the takeover waits for the
+    /// session TTL, unless <see cref="PaxtorOptions.SessionWitness"/> reports the crash. An elected node whose thread
+    /// pool is starved yields to the next one.</para>
+    /// <para>If the node loses its session, the stopping token is cancelled before another node can take over, unless
+    /// the process is paused. By default, a service that does not stop in time terminates the process; see
+    /// <see cref="ClusterSingletonOptions.OnLost"/>.</para>
+    /// <para>When the service returns, <see cref="ClusterSingletonOptions.WhenCompleted"/> applies. Completion is not
+    /// recorded, so the service runs again after a failover. If it throws, the host keeps running: the node gives up
+    /// leadership and waits for <see cref="ClusterSingletonOptions.BackOff"/>, during which the
+    /// <c>paxtor.singletons</c> health check is degraded.</para>
     /// </remarks>
     public static IServiceCollection AddClusterSingleton<[DynamicallyAccessedMembers(Instances.Constructors)] TService>(
         this IServiceCollection services,
@@ -57,40 +60,42 @@ public static class ClusterSingletonServiceCollectionExtensions
         Add(services, cluster ?? Options.Options.DefaultName, key, typeof(TService), configure);
 
     /// <summary>
-    /// Adds a <see cref="BackgroundService"/> that runs once for each due time, on one node of the cluster.
-    /// <see cref="SingletonTenure.Due"/> says for which. Call this method on every node that may run the service.
+    /// Registers a scheduled job: a <see cref="BackgroundService"/> that runs once per due time, on one node. Call this
+    /// method on every node that may run it.
     /// </summary>
     /// <typeparam name="TService">
     /// A background service whose <c>ExecuteAsync</c> returns when the work for one due time is done. Each run has its
-    /// own scope and its own instance. <see cref="SingletonTenure"/> can be injected.
+    /// own scope and instance. Inject <see cref="SingletonTenure"/> to read <see cref="SingletonTenure.Due"/>.
     /// </typeparam>
-    /// <param name="services">The services.</param>
+    /// <param name="services">The service collection.</param>
     /// <param name="key">
-    /// The key, different for each singleton of a cluster. The last run is recorded under it. A new key has none.
+    /// The job's key, unique in the cluster. Runs are recorded under it, so a new key starts with no history.
     /// </param>
     /// <param name="schedule">The due times. The first one is counted from the first start with this schedule.</param>
-    /// <param name="configure">Sets the options. Null for the defaults.</param>
-    /// <param name="cluster">The name that <c>AddPaxtor</c> gave the node. Null for the default node.</param>
+    /// <param name="configure">Configures the options; null for the defaults.</param>
+    /// <param name="cluster">The name passed to <c>AddPaxtor</c>. Null for the default node.</param>
     /// <exception cref="InvalidOperationException">Another singleton has this key.</exception>
     /// <exception cref="ArgumentException">
-    /// The key is the default value, an option is wrong, or the schedule is made by <see cref="Schedule.In"/>.
+    /// The key is the default value, an option is invalid, or the schedule was created by <see cref="Schedule.In"/>.
     /// </exception>
     /// <remarks>
-    /// <para>The cluster records when a run begins, and when it has returned. A run that has returned is never
-    /// repeated. One that has begun and not returned is repeated
-    /// (<see cref="ClusterSingletonOptions.WhenInterrupted"/>). So make it harmless to do the same work twice.</para>
-    /// <para>If no node is there at a due time, the service runs at the next start, once for the latest time missed
+    /// <para>The cluster records the start and completion of each run. A run that is recorded as complete is never
+    /// repeated, but an interrupted one is (<see cref="ClusterSingletonOptions.WhenInterrupted"/>), so make the job
+    /// idempotent.</para>
+    /// <para>If no node is running at a due time, the job runs at the next start, once for the latest time missed
     /// (<see cref="ClusterSingletonOptions.WhenMissed"/>).</para>
-    /// <para>A run that returns because its stopping token was cancelled counts as interrupted. If a run overruns
-    /// the next due time, the next run starts right after it, for the latest due time. One node keeps the ownership
+    /// <para>A run that returns because its stopping token was cancelled counts as interrupted. If a run overruns the
+    /// next due time, the next run starts right after it, for the latest due time. One node keeps the leadership
     /// between runs, unless <see cref="SingletonCompletion.HandOver"/> makes the nodes take turns. The data of the
     /// health check <c>paxtor.singletons</c> shows the next due time on that node.</para>
     /// <para>After a change of schedule, an interrupted run is first repeated for its own due time, unless
     /// <see cref="ClusterSingletonOptions.WhenInterrupted"/> skips it. Another spelling of the same times is not a
-    /// change. A <see cref="Schedule.At"/> time before the last run only logs a warning, because it may come from
-    /// an older version of the application, whose run has already happened.</para>
-    /// <para>Setting the clock back by up to an hour repeats nothing. Beyond that, an error is logged and due times
-    /// are counted from the current time.</para>
+    /// change. A <see cref="Schedule.At"/> time before the last run only logs a warning, because it may come from an
+    /// older version of the application, whose run has already happened.</para>
+    /// <para>Setting the clock back by up to an hour repeats nothing. Beyond that, an error is logged and due times are
+    /// counted from the current time.</para>
+    /// <para>If the leader's thread pool is starved at a due time, the next node runs the job, without using a
+    /// retry.</para>
     /// </remarks>
     public static IServiceCollection AddClusterSingleton<[DynamicallyAccessedMembers(Instances.Constructors)] TService>(
         this IServiceCollection services,
@@ -111,14 +116,15 @@ public static class ClusterSingletonServiceCollectionExtensions
         return Add(services, cluster ?? Options.Options.DefaultName, key, typeof(TService), configure, schedule);
     }
 
-    /// <summary>
-    /// Adds a singleton whose key is the full name of the class. If you rename the class, it becomes another singleton.
-    /// While nodes of both versions run, both singletons run.
-    /// </summary>
-    /// <typeparam name="TService">An ordinary background service.</typeparam>
-    /// <param name="services">The services.</param>
-    /// <param name="configure">Sets the options. Null for the defaults.</param>
-    /// <exception cref="InvalidOperationException">The singleton was added before.</exception>
+    /// <summary>Registers a singleton whose key is the full name of its class.</summary>
+    /// <typeparam name="TService">The background service.</typeparam>
+    /// <param name="services">The service collection.</param>
+    /// <param name="configure">Configures the options; null for the defaults.</param>
+    /// <exception cref="InvalidOperationException">The singleton is already registered.</exception>
+    /// <remarks>
+    /// Prefer an explicit key. Renaming or moving the class creates a second singleton, and both run while nodes of
+    /// both versions are up.
+    /// </remarks>
     public static IServiceCollection AddClusterSingleton<[DynamicallyAccessedMembers(Instances.Constructors)] TService>(
         this IServiceCollection services,
         Action<ClusterSingletonOptions>? configure = null
@@ -127,10 +133,10 @@ public static class ClusterSingletonServiceCollectionExtensions
         Add(services, Options.Options.DefaultName, typeof(TService).FullName!, typeof(TService), configure);
 
     /// <summary>Adds a singleton to the default cluster.</summary>
-    /// <typeparam name="TService">An ordinary background service.</typeparam>
-    /// <param name="services">The services.</param>
-    /// <param name="key">The key, different for each singleton of a cluster.</param>
-    /// <param name="configure">Sets the options. Null for the defaults.</param>
+    /// <typeparam name="TService">The background service.</typeparam>
+    /// <param name="services">The service collection.</param>
+    /// <param name="key">The singleton's key, unique in the cluster.</param>
+    /// <param name="configure">Configures the options; null for the defaults.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public static IServiceCollection AddClusterSingleton<[DynamicallyAccessedMembers(Instances.Constructors)] TService>(
         this IServiceCollection services,
@@ -141,11 +147,11 @@ public static class ClusterSingletonServiceCollectionExtensions
         Add(services, Options.Options.DefaultName, key, typeof(TService), configure);
 
     /// <summary>Adds a singleton to one of several clusters.</summary>
-    /// <typeparam name="TService">An ordinary background service.</typeparam>
-    /// <param name="services">The services.</param>
-    /// <param name="name">The name that <c>AddPaxtor</c> gave the node.</param>
-    /// <param name="key">The key, different for each singleton of a cluster.</param>
-    /// <param name="configure">Sets the options. Null for the defaults.</param>
+    /// <typeparam name="TService">The background service.</typeparam>
+    /// <param name="services">The service collection.</param>
+    /// <param name="name">The name passed to <c>AddPaxtor</c>.</param>
+    /// <param name="key">The singleton's key, unique in the cluster.</param>
+    /// <param name="configure">Configures the options; null for the defaults.</param>
     [EditorBrowsable(EditorBrowsableState.Never)]
     [OverloadResolutionPriority(-1)]
     public static IServiceCollection AddClusterSingleton<[DynamicallyAccessedMembers(Instances.Constructors)] TService>(

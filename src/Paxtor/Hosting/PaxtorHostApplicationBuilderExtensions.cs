@@ -7,35 +7,36 @@ namespace Microsoft.Extensions.Hosting;
 public static class PaxtorHostApplicationBuilderExtensions
 {
     /// <summary>
-    /// Adds a node of a cluster to the application. <see cref="ILocks"/>, <see cref="IProcesses"/>,
-    /// <see cref="INames"/>, <see cref="PaxtorNode"/> and <see cref="TimeProvider"/> can then be injected. The node
-    /// starts before the application's own hosted services and stops after them.
+    /// Adds a Paxtor node to the application, and registers <see cref="ILocks"/>, <see cref="IProcesses"/>,
+    /// <see cref="INames"/>, <see cref="IScheduledJobs"/>, <see cref="PaxtorNode"/> and <see cref="TimeProvider"/>.
     /// </summary>
-    /// <typeparam name="TBuilder">
-    /// The type of the builder: of a web application, a worker, or any generic host.
-    /// </typeparam>
+    /// <typeparam name="TBuilder">The builder type of a web application, worker or other generic host.</typeparam>
     /// <param name="builder">The builder.</param>
     /// <param name="configure">
-    /// Changes the settings that come from the configuration section <c>Paxtor</c>. Null for no changes.
+    /// Overrides the options read from the configuration section <c>Paxtor</c>. May be null.
     /// </param>
     /// <remarks>
-    /// <para>The settings are the properties of <see cref="PaxtorOptions"/>. The host checks them when it starts. If a
-    /// setting is wrong, the host does not start, and the message names the setting and says what to do.</para>
-    /// <para>The connection string <c>ConnectionStrings:paxtor</c> overrides the section, and selects the engine. It
-    /// has the same settings: <c>Quorum=n1@a:4700,n2@b:4700,n3@c:4700;SecretFile=/run/secret</c>, or
-    /// <c>Etcd:Endpoints=https://a:2379</c>. With <c>UsePaxtorPostgreSql</c> of the package <c>Paxtor.PostgreSql</c>,
-    /// it names a PostgreSQL database instead.</para>
-    /// <para>In the environment Development, a node without <c>Paxtor:Quorum</c> or another engine is the only voter.
-    /// Its data is in the directory <c>.paxtor</c> below the content root.</para>
-    /// <para>This also adds two health checks. <c>paxtor.live</c> (tag <c>live</c>) is unhealthy when the node cannot
-    /// go on. <c>paxtor.ready</c> (tag <c>ready</c>) is healthy while the node has a quorum and a session. Their data
-    /// contains role, leader and revision.</para>
-    /// <para>The node starts with the host, without waiting for a quorum. A lock request or an actor call
-    /// before that starts it earlier.</para>
-    /// <para>If the application starves the thread pool, the node keeps its session, locks and vote, and still answers
-    /// a blocked lock request. Code after an <c>await</c>, actors, singletons, and the node's startup and shutdown need
-    /// the pool. So do connections to etcd and connections on Windows, where starvation for longer than the TTL loses
-    /// the session.</para>
+    /// <para><see cref="PaxtorOptions"/> describes the settings. An invalid one stops host startup, with a message that
+    /// names the setting and the remedy.</para>
+    /// <para><c>ConnectionStrings:paxtor</c> overrides the section and selects the engine. It takes the same settings:
+    /// <c>Quorum=n1@a:4700,n2@b:4700,n3@c:4700;SecretFile=/run/secret</c>, or <c>Etcd:Endpoints=https://a:2379</c>.
+    /// With <c>UsePaxtorPostgreSql</c> from the <c>Paxtor.PostgreSql</c> package, it names a PostgreSQL database
+    /// instead.</para>
+    /// <para>In the Development environment, a node without <c>Paxtor:Quorum</c> or another engine is a one-node
+    /// cluster, with its data in <c>.paxtor</c> under the content root. While a tool generates the OpenAPI document,
+    /// the node is a one-node cluster in memory, and runs no singletons, jobs or supervisors.</para>
+    /// <para>The node starts before the application's hosted services, without waiting for a quorum, and stops after
+    /// them. A lock request or actor call before host startup starts it early, and the request's timeout begins after
+    /// that start. Singletons and jobs still wait for the host.</para>
+    /// <para>Two health checks report the node's role, leader and revision. <c>paxtor.live</c> (tag <c>live</c>) is
+    /// unhealthy when the node has failed and needs a restart. <c>paxtor.ready</c> (tag <c>ready</c>) requires a quorum
+    /// and a session; never use it as a liveness probe.</para>
+    /// <para>If the application starves the thread pool, the node keeps its session, locks and vote, and still
+    /// completes a blocked lock request. Code after an <c>await</c>, actors, singletons, and the node's startup and
+    /// shutdown need the pool. So do connections between nodes on Windows, where starvation for longer than the TTL
+    /// loses the session on the embedded quorum. A node counts as starved from when a work item has waited about 2 s
+    /// until one waits less than about 1 s; meanwhile, other nodes are preferred for new actors, singletons and job
+    /// runs.</para>
     /// </remarks>
     public static TBuilder AddPaxtor<TBuilder>(this TBuilder builder, Action<PaxtorOptions>? configure = null)
         where TBuilder : IHostApplicationBuilder
@@ -46,18 +47,18 @@ public static class PaxtorHostApplicationBuilderExtensions
     }
 
     /// <summary>
-    /// Adds a node of one of several clusters, by name. Inject <see cref="ILocks"/> and <see cref="PaxtorNode"/> with
-    /// <c>[FromKeyedServices(name)]</c>.
+    /// Adds a named node, for an application that joins several clusters. Inject its services, such as
+    /// <see cref="ILocks"/> and <see cref="PaxtorNode"/>, with <c>[FromKeyedServices(name)]</c>.
     /// </summary>
-    /// <typeparam name="TBuilder">The builder.</typeparam>
+    /// <typeparam name="TBuilder">The type of the builder.</typeparam>
     /// <param name="builder">The builder.</param>
     /// <param name="name">
-    /// The key of the services, and the default of <see cref="PaxtorOptions.Cluster"/>. The settings are in the
-    /// configuration section <c>Paxtor:name</c> and in <c>ConnectionStrings:name</c>.
+    /// The service key, and the default of <see cref="PaxtorOptions.Cluster"/>. The settings are in the configuration
+    /// section <c>Paxtor:name</c> and in <c>ConnectionStrings:name</c>.
     /// </param>
-    /// <param name="configure">Changes the settings that come from the configuration. Null for no changes.</param>
+    /// <param name="configure">Overrides the options read from the configuration. May be null.</param>
     /// <exception cref="ArgumentException">
-    /// The name is the name of a setting, or cannot be the name of a cluster.
+    /// The name is reserved for a setting, or is not a valid cluster name.
     /// </exception>
     /// <remarks>
     /// See <see cref="AddPaxtor{TBuilder}(TBuilder, Action{PaxtorOptions})"/>. The health checks are

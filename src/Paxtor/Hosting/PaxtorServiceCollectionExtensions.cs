@@ -17,14 +17,14 @@ namespace Microsoft.Extensions.DependencyInjection;
 public static class PaxtorServiceCollectionExtensions
 {
     /// <summary>
-    /// Adds a node of a cluster. See
+    /// Adds a Paxtor node that is configured from a section. See
     /// <see cref="PaxtorHostApplicationBuilderExtensions.AddPaxtor{TBuilder}(TBuilder, Action{PaxtorOptions})"/>.
     /// </summary>
-    /// <param name="services">The services.</param>
+    /// <param name="services">The service collection.</param>
     /// <param name="configuration">
     /// The configuration section with the settings, such as <c>configuration.GetSection("Paxtor")</c>.
     /// </param>
-    /// <param name="configure">Changes the settings that come from the configuration. Null for no changes.</param>
+    /// <param name="configure">Overrides the options read from the configuration. May be null.</param>
     public static IServiceCollection AddPaxtor(
         this IServiceCollection services,
         IConfiguration configuration,
@@ -36,9 +36,9 @@ public static class PaxtorServiceCollectionExtensions
         return Add(services, Options.Options.DefaultName, configuration, configure);
     }
 
-    /// <summary>Adds a node of a cluster whose settings are made by code.</summary>
-    /// <param name="services">The services.</param>
-    /// <param name="configure">Sets the settings.</param>
+    /// <summary>Adds a Paxtor node that is configured in code.</summary>
+    /// <param name="services">The service collection.</param>
+    /// <param name="configure">Configures the options.</param>
     public static IServiceCollection AddPaxtor(this IServiceCollection services, Action<PaxtorOptions> configure)
     {
         ArgumentNullException.ThrowIfNull(services);
@@ -46,13 +46,13 @@ public static class PaxtorServiceCollectionExtensions
         return Add(services, Options.Options.DefaultName, null, configure);
     }
 
-    /// <summary>Adds a node of one of several clusters, by name.</summary>
-    /// <param name="services">The services.</param>
-    /// <param name="name">The key of the services, and the default of <see cref="PaxtorOptions.Cluster"/>.</param>
+    /// <summary>Adds a named node, for an application that joins several clusters.</summary>
+    /// <param name="services">The service collection.</param>
+    /// <param name="name">The service key, and the default of <see cref="PaxtorOptions.Cluster"/>.</param>
     /// <param name="configuration">The configuration section with the settings of this node.</param>
-    /// <param name="configure">Changes the settings that come from the configuration. Null for no changes.</param>
+    /// <param name="configure">Overrides the options read from the configuration. May be null.</param>
     /// <exception cref="ArgumentException">
-    /// The name is the name of a setting, or cannot be the name of a cluster.
+    /// The name is reserved for a setting, or is not a valid cluster name.
     /// </exception>
     public static IServiceCollection AddPaxtor(
         this IServiceCollection services,

@@ -14,12 +14,23 @@ using Paxtor.Transport;
 
 namespace Paxtor;
 
-/// <summary>A node of a cluster. It gives access to locks, processes and names. Thread-safe.</summary>
+/// <summary>
+/// A node of a Paxtor cluster, which provides access to locks, actors and scheduled jobs. Thread-safe.
+/// </summary>
 /// <remarks>
-/// <see cref="StartAsync(PaxtorOptions, ILoggerFactory, CancellationToken)"/> returns a node that has started. A node
-/// that an application's host starts (<c>builder.AddPaxtor()</c>) can be injected and used earlier. The first request
-/// for a lock, an actor or a job then starts it.
+/// With a host, call <c>builder.AddPaxtor()</c> and inject the node. If it is used before the host starts, the first
+/// request for a lock, actor or job starts it. Without a host, call
+/// <see cref="StartAsync(PaxtorOptions, ILoggerFactory, CancellationToken)"/>.
 /// </remarks>
+/// <example>
+/// <code>
+/// PaxtorOptions options = new() { Quorum = { PaxtorOptions.SingleQuorum }, DataDirectory = "data" };
+/// await using PaxtorNode node = await PaxtorNode.StartAsync(options);
+///
+/// await using LockHandle held = await node.Locks.AcquireAsync("import");
+/// await feed.ImportAsync(held.Token, held.Lost);
+/// </code>
+/// </example>
 [DebuggerDisplay("{Status}")]
 public sealed class PaxtorNode : IAsyncDisposable
 {
@@ -55,22 +66,21 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// <summary>The cluster's locks. Requests wait until the node has started.</summary>
     public ILocks Locks => (ILocks?)Runtime?.Services.Locks ?? deferredLocks;
 
-    /// <summary>The cluster's processes. Requests wait until the node has started, if they are asynchronous.</summary>
+    /// <summary>The cluster's actors. Asynchronous requests wait until the node has started.</summary>
     public IProcesses Processes => Runtime?.Processes.Processes ?? deferredProcesses;
 
     /// <summary>
-    /// The cluster's names, with one process per key. Requests wait until the node has started, if they are
-    /// asynchronous.
+    /// The cluster's virtual actors, addressed by key. Asynchronous requests wait until the node has started.
     /// </summary>
     public INames Names => Runtime?.Names.Public ?? deferredNames;
 
     /// <summary>The cluster's scheduled jobs. Requests wait until the node has started.</summary>
     public IScheduledJobs Jobs => Admin.Jobs;
 
-    /// <summary>The members of the embedded quorum. A node that votes can change them.</summary>
+    /// <summary>The membership of the embedded quorum, which a voter can also change.</summary>
     public PaxtorQuorum Quorum { get; }
 
-    /// <summary>The state of the node in the cluster.</summary>
+    /// <summary>A snapshot of the node's role, quorum and session.</summary>
     public PaxtorNodeStatus Status =>
         Runtime?.Reporter.Status
         ?? new PaxtorNodeStatus(
@@ -162,44 +172,44 @@ public sealed class PaxtorNode : IAsyncDisposable
         Started.Loop.RunOnLoopAsync(() => ((TcpNetwork)Started.Network).Close(name));
 
     /// <summary>
-    /// Returns the last status that each voter has sent, in the order of the settings. It is at most about half a
-    /// second old. With etcd, these are its members, as they were in the last second; one that is down delays the
-    /// answer by up to two seconds, and a slow first list of members by up to ten. Needs no quorum. Empty before the
-    /// node has started.
+    /// Returns the latest status of each voter or etcd member, in configuration order. It needs no quorum.
     /// </summary>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <remarks>
+    /// A status is at most about 500 ms old, or 1 s with etcd. An etcd member that is down delays the call by up to
+    /// 2 s, and a slow first read of the member list by up to 10 s. The result is empty before the node has started.
+    /// </remarks>
     public Task<IReadOnlyList<PaxtorVoterStatus>> GetVotersAsync(CancellationToken cancellationToken = default) =>
         Runtime is { } node && (node.Engine as IVoterReader ?? node.Store as IVoterReader) is { } voters
             ? node.OnStoreAsync<IReadOnlyList<PaxtorVoterStatus>>(_ => new(voters.ReadVotersAsync()))
                 .WaitAsync(cancellationToken)
             : Task.FromResult<IReadOnlyList<PaxtorVoterStatus>>([]);
 
-    /// <summary>
-    /// Lists the locks that have an owner, each with its queue, in no particular order. The data of one lock is from
-    /// one moment (linearizable). The data of different locks is from different moments.
-    /// </summary>
-    /// <param name="cancellationToken">Ends the listing.</param>
+    /// <summary>Lists all held locks with their queues, in no particular order.</summary>
+    /// <param name="cancellationToken">Cancels the enumeration.</param>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
     /// <exception cref="InvalidOperationException">The node has not started.</exception>
+    /// <remarks>Each queue is a linearizable snapshot, but different locks may be read at different times.</remarks>
     public IAsyncEnumerable<LockQueue> ListLocksAsync(CancellationToken cancellationToken = default) =>
         Started.Services.Locks.ListAsync(cancellationToken);
 
     /// <summary>
-    /// Writes a backup of the running cluster. It contains everything that does not belong to a session, from one
-    /// moment (linearizable). Only states may be from different moments, since they are saved during the call.
-    /// <c>paxtor restore</c> makes a new cluster of it, whose fencing tokens are greater than all earlier ones.
+    /// Writes a backup of the running cluster to a file. From it, <c>paxtor restore</c> creates a new cluster whose
+    /// fencing tokens exceed the earlier ones.
     /// </summary>
     /// <remarks>
-    /// The file gets its name only when it is complete and synced to disk. It does not contain states that are kept in
-    /// an <c>IStateStore</c>: back up that store separately.
+    /// <para>The backup is a linearizable snapshot of everything that does not belong to a session, except that
+    /// different states may be from different moments. States in an <c>IStateStore</c> are not included, so back up
+    /// that store separately.</para>
+    /// <para>The file gets its name only when it is complete and synced to disk.</para>
     /// </remarks>
     /// <param name="file">The new file. It must not exist.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>The revision of the store in the backup.</returns>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
-    /// <exception cref="LimitReachedException">The keys changed too fast to read them at one moment.</exception>
+    /// <exception cref="LimitReachedException">The keys changed too fast for a consistent snapshot.</exception>
     /// <exception cref="InvalidOperationException">
-    /// The node has not started, or it uses another engine than the embedded quorum. That engine has its own backups.
+    /// The node has not started, or does not use the embedded quorum. Back up other engines with their own tools.
     /// </exception>
     /// <exception cref="IOException">The file exists or cannot be written.</exception>
     public Task<long> BackupAsync(string file, CancellationToken cancellationToken = default) =>
@@ -225,19 +235,24 @@ public sealed class PaxtorNode : IAsyncDisposable
         Runtime ?? throw new InvalidOperationException("The node has not started. Start its host first.");
 
     /// <summary>
-    /// Starts a node. This needs no quorum, so nodes can start in any order. Requests that need a quorum wait for it.
-    /// With PostgreSQL, it tries to connect, and waits up to 30 s if it finds overdue sessions of crashed nodes.
+    /// Creates and starts a node without a host. It does not wait for a quorum, so nodes can start in any order.
     /// </summary>
-    /// <param name="options">The settings. They are read once.</param>
+    /// <param name="options">The node's options, which are read once.</param>
     /// <param name="loggerFactory">
-    /// Receives the log of the node. Null for no log; a node that waits for its first quorum then says so on the
-    /// standard error.
+    /// The logger factory. If null, the node logs nothing, but reports on standard error when it is waiting for its
+    /// first quorum.
     /// </param>
-    /// <param name="cancellationToken">Abandons the start, or ends that wait and returns the node.</param>
+    /// <param name="cancellationToken">
+    /// Cancels the start. During the wait for PostgreSQL, it stops waiting and returns the node instead.
+    /// </param>
     /// <exception cref="PaxtorConfigurationException">
-    /// A setting is wrong or cannot be used: a directory is damaged, in use or belongs to another node, or a port is in
-    /// use. The message names the setting and says what to do. Nothing is left running.
+    /// A setting is invalid or cannot be used: a directory is damaged, in use or belongs to another node, or a port is
+    /// in use. The message names the setting and says what to do. Nothing is left running.
     /// </exception>
+    /// <remarks>
+    /// Requests that need a quorum wait for one. With PostgreSQL, the start waits for the first connection attempt, and
+    /// up to 30 s for overdue sessions of crashed nodes or the pause after a restore.
+    /// </remarks>
     public static async Task<PaxtorNode> StartAsync(
         PaxtorOptions options,
         ILoggerFactory? loggerFactory = null,
@@ -254,12 +269,15 @@ public sealed class PaxtorNode : IAsyncDisposable
     }
 
     /// <summary>
-    /// Leaves the cluster in order. The node releases its locks and names, so that others get them at once, hands over
-    /// leadership, and closes its connections. It takes at most <see cref="PaxtorOptions.StopTimeout"/>, and a little
-    /// more for files, sockets and logs. A handler with <see cref="OnLost.FailFast"/> that still runs then gets the
-    /// lost signal and one <see cref="PaxtorOptions.SessionMargin"/> to return. If it does not,
-    /// <see cref="PaxtorOptions.OnFatal"/> is called before this method returns.
+    /// Shuts the node down gracefully: releases its locks, hands over its actors and leadership, and closes its
+    /// connections.
     /// </summary>
+    /// <remarks>
+    /// Shutdown takes at most <see cref="PaxtorOptions.StopTimeout"/>, plus a moment to close files, sockets and logs.
+    /// An <see cref="OnLost.FailFast"/> owner that is still running then has its <c>Lost</c> token cancelled, and gets
+    /// one <see cref="PaxtorOptions.SessionMargin"/> to return. If it does not, <see cref="PaxtorOptions.OnFatal"/> is
+    /// called before this method returns.
+    /// </remarks>
     public async ValueTask DisposeAsync()
     {
         Task? begun;

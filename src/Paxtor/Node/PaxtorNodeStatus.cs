@@ -1,19 +1,19 @@
 namespace Paxtor;
 
-/// <summary>The state of a node in the cluster at one moment.</summary>
+/// <summary>A snapshot of a node's role, quorum and session.</summary>
 /// <param name="Name">The name of the node.</param>
 /// <param name="Role">
 /// <c>leader</c>, <c>follower</c> or <c>candidate</c> for a voter, <c>forming</c> for a voter whose cluster is not
-/// formed yet, <c>client</c> for a node that does not vote, or <c>starting</c> for a node that has not started yet.
+/// bootstrapped yet, <c>client</c> for a node that does not vote, or <c>starting</c> for a node that has not started
+/// yet.
 /// </param>
 /// <param name="Leader">The name of the leader that this node knows, or null.</param>
 /// <param name="HasQuorum">Whether this node reaches a quorum.</param>
 /// <param name="SessionValid">Whether the node has a session. Without one it owns nothing.</param>
-/// <param name="SessionId">The lease of the session, 16 hexadecimal digits, or null.</param>
+/// <param name="SessionId">The lease id of the session, 16 hexadecimal digits, or null.</param>
 /// <param name="Revision">The last revision of the store that this node knows.</param>
 /// <param name="Problem">
-/// What ended the node, keeps its voter from working with the others, or keeps it from using a cluster, as a sentence.
-/// Null when there is no problem.
+/// Why the node has failed, cannot work with the other voters or cannot use the cluster; null if there is no problem.
 /// </param>
 public sealed record PaxtorNodeStatus(
     string Name,

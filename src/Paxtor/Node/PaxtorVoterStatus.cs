@@ -1,9 +1,8 @@
 namespace Paxtor;
 
-/// <summary>The last status that a node has received from a voter, or from a member of etcd.</summary>
+/// <summary>The latest status that a node has received from a voter or etcd member.</summary>
 /// <remarks>
-/// Members of etcd do not say which entries their log and their snapshot have, nor how many sessions there are. These
-/// properties are 0.
+/// etcd members do not report their log range, snapshot or number of sessions, so those properties are 0.
 /// </remarks>
 public sealed record PaxtorVoterStatus
 {
@@ -14,14 +13,19 @@ public sealed record PaxtorVoterStatus
     public required string Endpoint { get; init; }
 
     /// <summary>
-    /// Whether this node is connected to the voter and has received its status. If not, the properties below are empty.
+    /// Whether this node is connected to the voter and has received its status. If not, the properties that it reports
+    /// are empty.
     /// </summary>
     public required bool IsReached { get; init; }
 
     /// <summary>
-    /// <c>leader</c>, <c>follower</c>, <c>candidate</c>, or <c>forming</c> while its cluster is not formed.
-    /// <c>unknown</c> if etcd denies this user a member's status; then the leader is null, and the indexes are 0.
+    /// The voter's role: <c>leader</c>, <c>follower</c>, <c>candidate</c>, or <c>forming</c> until its cluster is
+    /// bootstrapped.
     /// </summary>
+    /// <remarks>
+    /// The role is <c>unknown</c> if etcd denies this user a member's status, as 3.5.28 to 3.5.31 and 3.6.0 to 3.6.11
+    /// do for all but root. The leader is then null, and the indexes are 0.
+    /// </remarks>
     public required string Role { get; init; }
 
     /// <summary>The leader that the voter knows, or null.</summary>
@@ -29,7 +33,7 @@ public sealed record PaxtorVoterStatus
 
     /// <summary>
     /// Whether the voter has heard from a majority (as the leader) or from the leader (as a follower) within an
-    /// election time-out. False if it belongs to a cluster that this node does not use.
+    /// election timeout. False if it belongs to a cluster that this node does not use.
     /// </summary>
     public bool HasQuorum { get; init; }
 
@@ -58,13 +62,13 @@ public sealed record PaxtorVoterStatus
     public int Sessions { get; init; }
 
     /// <summary>
-    /// The id of the cluster, 32 hexadecimal digits; with etcd, up to 16. Null while the cluster is not formed.
+    /// The id of the cluster, 32 hexadecimal digits; with etcd, up to 16. Null until the cluster is bootstrapped.
     /// </summary>
     public string? ClusterId { get; init; }
 
     /// <summary>When the voter's certificate expires. Null when the nodes use a secret.</summary>
     public DateTimeOffset? CertificateExpires { get; init; }
 
-    /// <summary>What keeps the voter from working with the others, as a sentence, or null.</summary>
+    /// <summary>Why the voter cannot work with the others, or null.</summary>
     public string? Problem { get; init; }
 }

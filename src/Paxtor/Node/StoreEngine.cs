@@ -9,10 +9,12 @@ using Paxtor.Transport;
 namespace Paxtor;
 
 /// <summary>
-/// The engine that provides a cluster's store. The default is the embedded quorum. A package adds an existing store,
-/// which the nodes use as clients: <c>Paxtor.PostgreSql</c> by <c>UsePostgreSql</c>, or <c>Paxtor.Etcd</c> by
-/// <c>UseEtcd</c>.
+/// The base class for engines, which provide a cluster's store. The default engine is the embedded quorum.
 /// </summary>
+/// <remarks>
+/// <c>UsePostgreSql</c> from <c>Paxtor.PostgreSql</c> and <c>UseEtcd</c> from <c>Paxtor.Etcd</c> select an external
+/// store, which all nodes use as clients.
+/// </remarks>
 public abstract class StoreEngine
 {
     /// <summary>The name of the engine, such as <c>etcd</c>.</summary>
@@ -22,20 +24,21 @@ public abstract class StoreEngine
     public abstract string Setting { get; }
 
     /// <summary>
-    /// Checks the settings of the engine. Called when the settings of the node are checked. The default does nothing.
+    /// Validates the engine's settings along with those of the node. The default implementation does nothing.
     /// </summary>
     /// <param name="cluster">The name of the cluster.</param>
     /// <exception cref="PaxtorConfigurationException">
-    /// A setting of the engine is wrong. The message names it and says what to do.
+    /// An engine setting is invalid. The message names it and says what to do.
     /// </exception>
     public virtual void Check(string cluster) { }
 
-    /// <summary>
-    /// Makes the store of a node. Called once for each node, on its loop, so it must not block. The node disposes the
-    /// store on the loop.
-    /// </summary>
+    /// <summary>Creates a node's store.</summary>
     /// <param name="context">The node's loop, cluster and loggers.</param>
-    /// <exception cref="PaxtorConfigurationException">A setting of the engine is wrong.</exception>
+    /// <exception cref="PaxtorConfigurationException">An engine setting is invalid.</exception>
+    /// <remarks>
+    /// It is called once per node, on the node's event loop, so it must not block. The node also disposes the store on
+    /// that loop.
+    /// </remarks>
     public abstract ICoordinationStore CreateStore(StoreEngineContext context);
 
     /// <summary>Delays the end of a node's start while it cleans up after nodes that have crashed.</summary>
@@ -127,11 +130,11 @@ public abstract class StoreEngine
         ];
 }
 
-/// <summary>The parts of a node that an engine needs.</summary>
+/// <summary>The node's services and settings that an engine needs to create its store.</summary>
 /// <param name="Loop">The event loop of the node.</param>
 /// <param name="Cluster">The name of the cluster. Nodes of different clusters must not see each other's keys.</param>
-/// <param name="RequestTimeout">The longest time for one request.</param>
-/// <param name="LoggerFactory">Makes the loggers of the engine.</param>
+/// <param name="RequestTimeout">The timeout of one store request.</param>
+/// <param name="LoggerFactory">Creates the engine's loggers.</param>
 public sealed record StoreEngineContext(
     EventLoop Loop,
     string Cluster,

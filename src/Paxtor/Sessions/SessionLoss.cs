@@ -2,16 +2,16 @@ using System.ComponentModel;
 
 namespace Paxtor;
 
-/// <summary>The reason why a session ended.</summary>
+/// <summary>Specifies why a node lost its session.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum SessionLoss
 {
-    /// <summary>It could not be renewed in time.</summary>
+    /// <summary>The session could not be renewed in time.</summary>
     Expired,
 
-    /// <summary>The store says that its lease or its key is gone.</summary>
+    /// <summary>The store reported that the session's lease or key no longer exists.</summary>
     LeaseGone,
 
-    /// <summary>The node left in order.</summary>
+    /// <summary>The node shut down gracefully.</summary>
     Closed,
 }

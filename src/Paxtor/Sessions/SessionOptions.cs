@@ -2,23 +2,26 @@ using System.ComponentModel;
 
 namespace Paxtor;
 
-/// <summary>The options of a node's session: the lease to which all locks and names of the node are attached.</summary>
+/// <summary>Options for a node's session: the lease to which all its locks and virtual actors are attached.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SessionOptions
 {
-    /// <summary>
-    /// The time for which a failed node keeps its locks and names. Whole seconds, from 2 s to 1 hour. Default 10 s.
-    /// With a shorter time, other nodes take over faster from a failed node, but a shorter pause is enough for a node
-    /// to lose its session.
-    /// </summary>
+    /// <summary>The session TTL, in whole seconds from 2 s to 1 h. The default is 10 s.</summary>
+    /// <remarks>
+    /// A failed node keeps its locks and actors for this long. A shorter TTL speeds up failover, but a shorter pause is
+    /// then enough to lose the session.
+    /// </remarks>
     public TimeSpan TimeToLive { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>The interval between renewals. Default null: a third of <see cref="TimeToLive"/>.</summary>
+    /// <summary>
+    /// The interval between renewals, at most (<see cref="TimeToLive"/> - <see cref="Margin"/>) / 2. The default, null,
+    /// means a third of the TTL.
+    /// </summary>
     public TimeSpan? RenewalInterval { get; init; }
 
     /// <summary>
-    /// The time by which the node ends its session before the store could. It allows for clocks that run at different
-    /// speeds, and for owners to stop. Default 1 s.
+    /// How much earlier than the store the node considers its session expired, to allow for clock drift and for owners
+    /// to stop. The default is 1 s, and the maximum is half of <see cref="TimeToLive"/>.
     /// </summary>
     public TimeSpan Margin { get; init; } = TimeSpan.FromSeconds(1);
 
@@ -54,7 +57,7 @@ public sealed record SessionOptions
     /// </summary>
     internal static TimeSpan StopGraceOf(TimeSpan margin) => margin * 0.4;
 
-    /// <summary>Checks the values.</summary>
+    /// <summary>Validates the options.</summary>
     /// <exception cref="ArgumentException">A value is invalid; the message names it.</exception>
     public void Validate()
     {

@@ -6,12 +6,12 @@ namespace Paxtor;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum SessionState
 {
-    /// <summary>There is no session. The node owns no locks or names, and tries to get a session.</summary>
+    /// <summary>The node is trying to open a session, and owns no locks or virtual actors.</summary>
     Establishing,
 
-    /// <summary>There is a session. The node can own locks and names.</summary>
+    /// <summary>The node has a session, and can own locks and virtual actors.</summary>
     Established,
 
-    /// <summary>The node has left, and gets no other session.</summary>
+    /// <summary>The node has shut down, and will not open another session.</summary>
     Closed,
 }

@@ -1,71 +1,107 @@
 namespace Paxtor;
 
-/// <summary>The options of a cluster singleton. Use the same on every node.</summary>
+/// <summary>Options for a singleton or scheduled job. Use the same values on all nodes.</summary>
+/// <example>
+/// <code>
+/// builder.Services.AddClusterSingleton&lt;Sweeper&gt;("sweep", Schedule.Cron("0 2 * * *"), options =&gt;
+/// {
+///     options.RunTimeout = TimeSpan.FromHours(1);
+///     options.MaxRetries = 3;
+///     options.BackOff = TimeSpan.FromMinutes(1);
+///     options.MaxBackOff = TimeSpan.FromMinutes(10);
+/// });
+///
+/// public sealed class Sweeper(Feed feed) : BackgroundService
+/// {
+///     protected override Task ExecuteAsync(CancellationToken stoppingToken) =&gt; feed.SweepAsync(stoppingToken);
+/// }
+/// </code>
+/// </example>
 public sealed class ClusterSingletonOptions
 {
     /// <summary>
-    /// What happens to a service that goes on after its ownership was lost. Default <see cref="OnLost.FailFast"/>. The
-    /// service must end within two fifths of the session's margin after the lost signal. Otherwise its node ends (see
-    /// <see cref="PaxtorOptions.OnFatal"/>), before another node may run the service. The node also ends when the
-    /// service ignores the stop of its host for longer than the host waits.
+    /// What happens to a service that keeps running after leadership is lost. The default is
+    /// <see cref="OnLost.FailFast"/>.
     /// </summary>
+    /// <remarks>
+    /// By default, the service must stop within <see cref="PaxtorOptions.SessionGrace"/> plus 40% of
+    /// <see cref="PaxtorOptions.SessionMargin"/>. Otherwise the process is terminated before another node takes over;
+    /// see <see cref="PaxtorOptions.OnFatal"/>. It is also terminated if the service outlasts
+    /// <c>HostOptions.ShutdownTimeout</c> at shutdown.
+    /// </remarks>
     public OnLost OnLost { get; set; } = OnLost.FailFast;
 
-    /// <summary>What happens when the service returns. Default <see cref="SingletonCompletion.Rest"/>.</summary>
+    /// <summary>What happens when the service returns. The default is <see cref="SingletonCompletion.Rest"/>.</summary>
     public SingletonCompletion WhenCompleted { get; set; } = SingletonCompletion.Rest;
 
-    /// <summary>
-    /// How long this node pauses after the service has failed on it. Other nodes may run the service during that time.
-    /// Each failure that follows soon doubles the pause, up to <see cref="MaxBackOff"/>. Chance shortens each pause, at
-    /// most by a quarter. With <see cref="MaxRetries"/>, no node retries the run during the pause. Default 1 s.
-    /// </summary>
+    /// <summary>The initial backoff after the service fails, which must be positive. The default is 1 s.</summary>
+    /// <remarks>
+    /// It doubles with each consecutive failure, up to <see cref="MaxBackOff"/>, and jitter shortens it by up to 25%.
+    /// Only the node that failed backs off, so another can take over immediately. With <see cref="MaxRetries"/>, the
+    /// backoff applies to all nodes.
+    /// </remarks>
     public TimeSpan BackOff { get; set; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>
-    /// The longest pause. After twice this time without a failure, the next pause is <see cref="BackOff"/> again.
-    /// Default 30 s.
-    /// </summary>
+    /// <summary>The maximum backoff, from <see cref="BackOff"/> to one day. The default is 30 s.</summary>
+    /// <remarks>The backoff resets after twice this time without a failure.</remarks>
     public TimeSpan MaxBackOff { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// For a singleton with a schedule: what happens to a due time at which no run could begin, because no node was
-    /// there or the run before took too long. It counts as missed after a minute. Default <see cref="LateRun.Run"/>.
+    /// What a scheduled job does about a due time that it missed by over a minute, because no node was running or the
+    /// previous run took too long. The default is <see cref="LateRun.Run"/>.
     /// </summary>
     public LateRun WhenMissed { get; set; } = LateRun.Run;
 
     /// <summary>
-    /// For a singleton with a schedule: what happens to a due time whose run has begun and not returned, because it
-    /// threw, was stopped, or died with its node. Default <see cref="LateRun.Run"/>: the run is repeated, unless the
-    /// next due time has come. <see cref="LateRun.Skip"/>: at most one run begins for each due time.
+    /// What a scheduled job does about a run that threw, was stopped or crashed with its node. The default is
+    /// <see cref="LateRun.Run"/>.
     /// </summary>
+    /// <remarks>
+    /// <see cref="LateRun.Run"/> retries the run until the next due time. With <see cref="LateRun.Skip"/>, at most one
+    /// attempt starts per due time.
+    /// </remarks>
     public LateRun WhenInterrupted { get; set; } = LateRun.Run;
 
     /// <summary>
-    /// For a singleton with a schedule: how often a run is retried after its first attempt, on all nodes together. An
-    /// attempt counts if it throws or its node crashes or loses the ownership, but not if its node shuts down
-    /// gracefully. At the limit, the run is recorded as failed, and the next due time runs normally. Default null: no
-    /// limit.
+    /// The maximum number of retries of a scheduled run, zero or more, counted across all nodes. The default is null,
+    /// for no limit.
     /// </summary>
+    /// <remarks>
+    /// <para>An attempt counts if it throws, or if its node crashes or loses leadership, but not if its node shuts down
+    /// gracefully. After a crash, the backoff is measured from the attempt's start. For a cluster-wide backoff without
+    /// a limit, use <see cref="int.MaxValue"/>.</para>
+    /// <para>At the limit, the run is recorded as failed, and the leader's <c>paxtor.singletons</c> health check is
+    /// degraded until a run completes. The next due time runs normally.</para>
+    /// <para>While the store is too full for the job's history, or voters of an older release deny access to it,
+    /// retries are counted per node.</para>
+    /// </remarks>
     public int? MaxRetries { get; set; }
 
     /// <summary>
-    /// For a singleton with a schedule: the time limit of each attempt. At the limit, its stopping token is cancelled,
-    /// and it fails with a <see cref="TimeoutException"/> and is retried like any other. A run that ignores the token
-    /// degrades the health check, and no other run starts until it returns. Default null: no limit.
+    /// The time limit for each attempt of a scheduled job, which must be positive. The default is null, for no limit.
     /// </summary>
+    /// <remarks>
+    /// <para>At the limit, the stopping token is cancelled. The attempt fails with a <see cref="TimeoutException"/>,
+    /// even if it then returns normally, and is retried like any other. If it ignores the token for 10 s, an error is
+    /// logged and health is degraded. No other run starts until it returns.</para>
+    /// <para>Even without a limit, a run that lasts a minute past the next due time, or a day, logs a warning. After a
+    /// day, health is degraded.</para>
+    /// </remarks>
     public TimeSpan? RunTimeout { get; set; }
 
-    /// <summary>
-    /// For a singleton with a schedule: whether it also runs once when the application starts. That is when a node
-    /// starts while no other has the singleton, or when the first node with another build of the service's assembly
-    /// takes over. Further replicas and failovers cause no run. Default false.
-    /// </summary>
+    /// <summary>Whether a scheduled job also runs once per application start. The default is false.</summary>
+    /// <remarks>
+    /// It runs when a node starts while no other node has the job, and when the first node with a different build of
+    /// the job's assembly takes over. Further replicas, failovers, a rolling restart of the same build and a start
+    /// while the job is paused cause no run. A scheduled run that is due at the start takes its place.
+    /// </remarks>
     public bool RunAtStart { get; set; }
 
-    /// <summary>
-    /// The version of the type in the service's <see cref="DurableState{T}"/>. Raise it to migrate the state or
-    /// to drop a removed property. Then nodes with a lower version do not run the service.
-    /// </summary>
+    /// <summary>The version of the service's <see cref="DurableState{T}"/>. The default is 0.</summary>
+    /// <remarks>
+    /// Increase it to migrate the state or to drop a removed property. Once the state is saved with that version, nodes
+    /// with a lower one do not run the service.
+    /// </remarks>
     public int StateVersion { get; set; }
 
     internal void Validate()

@@ -1,18 +1,17 @@
 namespace Paxtor;
 
-/// <summary>What happens when a cluster singleton returns.</summary>
+/// <summary>Specifies what happens when a singleton's service returns.</summary>
 public enum SingletonCompletion
 {
     /// <summary>
-    /// The node keeps the ownership and runs nothing. Another node runs the service again only after this one has
-    /// stopped or lost the ownership. This is the default, because otherwise the next node would repeat the work that
-    /// is done.
+    /// The node keeps the leadership and stays idle, so the service runs again only after this node shuts down or loses
+    /// it. This is the default, because the next node would otherwise repeat completed work.
     /// </summary>
     Rest,
 
     /// <summary>
-    /// The node releases the ownership, and the node that has waited longest runs the service again. This node tries
-    /// again after <see cref="ClusterSingletonOptions.BackOff"/>.
+    /// The node gives up the leadership, and the node that has waited longest runs the service again. This node rejoins
+    /// the election after <see cref="ClusterSingletonOptions.BackOff"/>.
     /// </summary>
     HandOver,
 }

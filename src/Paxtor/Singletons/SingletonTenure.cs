@@ -3,34 +3,50 @@ using Paxtor.Hosting;
 namespace Paxtor;
 
 /// <summary>
-/// The time during which this node owns a cluster singleton. Can be injected into a service that
-/// <c>AddClusterSingleton</c> has added, and into all services of its scope.
+/// Represents one period in which this node owns a singleton or scheduled job, with its fencing token.
 /// </summary>
-/// <param name="ownership">The lock of the singleton's key. In tests of a service, any handle.</param>
+/// <param name="ownership">The handle of the singleton's lock. A unit test can pass any handle.</param>
+/// <remarks>
+/// Inject it into a service registered with <c>AddClusterSingleton</c>, or into any service in its scope.
+/// </remarks>
+/// <example>
+/// <code>
+/// builder.Services.AddClusterSingleton&lt;Importer&gt;("import");
+///
+/// public sealed class Importer(SingletonTenure tenure, Feed feed) : BackgroundService
+/// {
+///     protected override Task ExecuteAsync(CancellationToken stoppingToken) =&gt;
+///         feed.ImportAsync(fencingToken: tenure.Token, stoppingToken);
+/// }
+/// </code>
+/// </example>
 public sealed class SingletonTenure(LockHandle ownership)
 {
     /// <summary>The key of the singleton.</summary>
     public LockKey Key => ownership.Key;
 
-    /// <summary>
-    /// The fencing token. It is greater than that of every earlier tenure on any node. Send it with each write to a
-    /// resource that the service changes. The resource must refuse a write whose token is smaller than the greatest
-    /// that it has seen.
-    /// </summary>
+    /// <summary>The fencing token, which is greater than that of every earlier tenure on any node.</summary>
+    /// <remarks>
+    /// Send it with each write. The resource must reject a token that is smaller than the greatest it has seen.
+    /// </remarks>
     public long Token => ownership.Token;
 
     /// <summary>
-    /// The time at which this run was due, in UTC. It may begin later. The default value for a singleton without a
-    /// schedule. For a run that was requested, or caused by the start, it is the time of that request.
+    /// The time at which this run was due, in UTC; the run may start later. All attempts share it, so it can serve as
+    /// an idempotency key.
     /// </summary>
+    /// <remarks>
+    /// For a manual or startup run, it is the time of the request. Without a schedule, it is the default value.
+    /// </remarks>
     public DateTimeOffset Due { get; init; }
 
     /// <summary>
-    /// The number of this attempt for <see cref="Due"/>, from 1, counted across all nodes. Always 1 without a schedule.
+    /// The attempt number for <see cref="Due"/>, starting at 1 and counted across all nodes. Always 1 without a
+    /// schedule.
     /// </summary>
     public int Attempt { get; init; } = 1;
 
-    /// <summary>Why a singleton with a schedule runs.</summary>
+    /// <summary>What triggered this run of a scheduled job.</summary>
     public ScheduledJobTrigger Trigger { get; init; }
 
     /// <summary>The owner of the service's durable state. Null when the service has none.</summary>
@@ -43,15 +59,15 @@ public sealed class SingletonTenure(LockHandle ownership)
     public Pid Pid => ownership.Pid;
 
     /// <summary>
-    /// Cancelled when the ownership is lost, before another node can own the singleton. The service's stopping token is
-    /// cancelled too.
+    /// A token that is cancelled, along with the stopping token, when leadership is lost. If the node loses its
+    /// session, this happens before another node can take over, unless the process is paused.
     /// </summary>
     public CancellationToken Lost => ownership.Lost;
 
-    /// <summary>Whether this node has the ownership now, by the clock at this moment.</summary>
+    /// <summary>Whether this node still owns the singleton. Each call checks the clock.</summary>
     public bool IsHeld => ownership.IsHeld;
 
-    /// <summary>Throws if this node does not have the ownership now.</summary>
+    /// <summary>Throws if this node no longer owns the singleton.</summary>
     /// <exception cref="LockLostException">The ownership is lost.</exception>
     public void ThrowIfLost() => ownership.ThrowIfLost();
 }

@@ -7,15 +7,16 @@ using Paxtor.Store;
 namespace Paxtor;
 
 /// <summary>
-/// The members of the embedded quorum. Every node can read them; a node that votes can also change them. Thread-safe.
+/// Manages the membership of the embedded quorum. Any node can read it, but only a voter can change it.
 /// </summary>
 /// <remarks>
-/// A change only tells the quorum which nodes shall vote. Its leader then replaces one voter after the other, while the
-/// cluster works on. The methods return when that is done. If you cancel them, the leader goes on with it.
+/// <para>A change sets the target voters. The leader then replaces voters one at a time while the cluster stays
+/// available, and the call completes when the target is reached. Cancelling the call does not cancel the change. All
+/// members are thread-safe.</para>
 /// <para>A change waits while a voter that is to remain is down. Stop the voters that it removes only after it has
 /// completed. Before they start again, give them the new <see cref="PaxtorOptions.Quorum"/> and set
-/// <see cref="PaxtorOptions.Found"/> to false, or with empty data directories they could bootstrap a second cluster.
-/// </para>
+/// <see cref="PaxtorOptions.Found"/> to false, or with empty data directories they could bootstrap a second
+/// cluster.</para>
 /// </remarks>
 public sealed class PaxtorQuorum
 {
@@ -33,35 +34,35 @@ public sealed class PaxtorQuorum
     internal Action<QuorumStatus?>? OnProgress { get; set; }
 
     /// <summary>Reads the members from the leader.</summary>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
     /// <exception cref="QuorumChangeException">
     /// The leader runs an older version, which has no list of members.
     /// </exception>
     /// <exception cref="InvalidOperationException">
-    /// The node has not started, or it uses another engine than the embedded quorum.
+    /// The node has not started, or does not use the embedded quorum.
     /// </exception>
     public async Task<QuorumStatus> GetAsync(CancellationToken cancellationToken = default) =>
         QuorumStatus.Of(await ExchangeAsync(null, cancellationToken).ConfigureAwait(false));
 
     /// <summary>
-    /// Makes exactly these nodes the voters. Returns when they are. Nodes that do not vote yet get a copy of the data
-    /// first, so this may take minutes.
+    /// Changes the voters to exactly the given nodes, and waits for the change to complete. New voters first receive a
+    /// copy of the store, which can take minutes.
     /// </summary>
     /// <param name="voters">
     /// The names of the nodes: members, or connected nodes with an empty data directory. The part before the <c>@</c>
     /// is enough if only one node has it.
     /// </param>
-    /// <param name="cancellationToken">Ends the call, but not the change.</param>
+    /// <param name="cancellationToken">Cancels the call, but not the change.</param>
     /// <exception cref="QuorumChangeException">
-    /// The quorum refuses it, or another command has replaced it. The message says why.
+    /// The change was rejected or superseded. The message gives the reason.
     /// </exception>
-    /// <exception cref="AccessDeniedException">This node does not vote.</exception>
+    /// <exception cref="AccessDeniedException">This node is not a voter.</exception>
     /// <exception cref="QuorumUnavailableException">
-    /// There is no quorum, and the change may have begun. The call can be repeated without harm.
+    /// There is no quorum. The change may have started, and the call is safe to retry.
     /// </exception>
     /// <exception cref="InvalidOperationException">
-    /// The node has not started, or it uses another engine than the embedded quorum.
+    /// The node has not started, or does not use the embedded quorum.
     /// </exception>
     public Task<QuorumStatus> SetVotersAsync(
         IEnumerable<string> voters,
@@ -69,15 +70,15 @@ public sealed class PaxtorQuorum
     ) => ChangeVotersAsync(voters, force: false, cancellationToken);
 
     /// <summary>
-    /// Lets another node take the place of a voter. Returns when the voter has left and the other one votes. If the
-    /// voter works, the other one votes first.
+    /// Replaces a voter with another node, and waits for the change to complete. If the old voter is healthy, the new
+    /// one is added first.
     /// </summary>
-    /// <param name="voter">The voter that goes. The part before the <c>@</c> is enough if it is unique.</param>
+    /// <param name="voter">The voter to remove. The part before the <c>@</c> is enough if it is unique.</param>
     /// <param name="by">
-    /// The node that takes its place. Null for the node with the same name, after it has lost its disk and was started
-    /// with an empty data directory.
+    /// The replacement. Pass null to readmit the same node after it has lost its disk and restarted with an empty data
+    /// directory.
     /// </param>
-    /// <param name="cancellationToken">Ends the call, but not the change.</param>
+    /// <param name="cancellationToken">Cancels the call, but not the change.</param>
     /// <inheritdoc cref="SetVotersAsync" path="/exception"/>
     public async Task<QuorumStatus> ReplaceAsync(
         string voter,
@@ -118,9 +119,12 @@ public sealed class PaxtorQuorum
         bool IsReplaced(MembershipView view) => view.List.Find(replaced) is null or { IsLeaving: true };
     }
 
-    /// <summary>Sets when silent voters are replaced without an operator.</summary>
-    /// <param name="policy">The times, each at least a second. <c>new QuorumPolicy()</c> switches both off.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <summary>Sets the policy for replacing unresponsive voters automatically.</summary>
+    /// <param name="policy">
+    /// The delays, each from 1 s to 365 days and rounded down to whole seconds. <c>new QuorumPolicy()</c> disables
+    /// both.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <inheritdoc cref="SetVotersAsync" path="/exception"/>
     public async Task<QuorumStatus> SetPolicyAsync(QuorumPolicy policy, CancellationToken cancellationToken = default)
     {

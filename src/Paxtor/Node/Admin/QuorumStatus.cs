@@ -2,35 +2,31 @@ using Paxtor.Quorum.Membership;
 
 namespace Paxtor;
 
-/// <summary>
-/// The members of the embedded quorum, and the voters that an operator wants, as the leader knows them.
-/// </summary>
+/// <summary>The current members and target voters of the embedded quorum, as reported by the leader.</summary>
 public sealed record QuorumStatus
 {
     /// <summary>The voters and the learners, in the order in which they joined.</summary>
     public required IReadOnlyList<QuorumMemberStatus> Members { get; init; }
 
     /// <summary>
-    /// The connected nodes that have an empty data directory. <see cref="PaxtorQuorum.SetVotersAsync"/> and
-    /// <see cref="PaxtorQuorum.ReplaceAsync"/> can make voters of them.
+    /// The connected nodes with an empty data directory, which <see cref="PaxtorQuorum.SetVotersAsync"/> and
+    /// <see cref="PaxtorQuorum.ReplaceAsync"/> can promote to voters.
     /// </summary>
     public required IReadOnlyList<QuorumMemberStatus> Willing { get; init; }
 
-    /// <summary>The names of the nodes that shall vote.</summary>
+    /// <summary>The names of the target voters.</summary>
     public required IReadOnlyList<string> Goal { get; init; }
 
-    /// <summary>Whether exactly the nodes of <see cref="Goal"/> vote.</summary>
+    /// <summary>Whether the current voters match <see cref="Goal"/>.</summary>
     public required bool IsReached { get; init; }
 
-    /// <summary>What the next step towards the goal waits for. Null if it waits for nothing.</summary>
+    /// <summary>What the next step of the change is waiting for, or null.</summary>
     public string? WaitsFor { get; init; }
 
-    /// <summary>
-    /// How many voters may still fail without a loss of the quorum. A voter that has failed already is counted out.
-    /// </summary>
+    /// <summary>The number of additional voters that can fail without losing the quorum.</summary>
     public required int Spare { get; init; }
 
-    /// <summary>The replacement of silent voters without an operator.</summary>
+    /// <summary>The policy for replacing unresponsive voters automatically.</summary>
     public required QuorumPolicy Policy { get; init; }
 
     internal static QuorumStatus Of(MembershipView view) =>
@@ -57,7 +53,7 @@ public sealed record QuorumMemberStatus
     /// <summary>The name of the node.</summary>
     public required string Name { get; init; }
 
-    /// <summary>The address at which other nodes reach it.</summary>
+    /// <summary>The endpoint at which other nodes reach this node.</summary>
     public required string Endpoint { get; init; }
 
     /// <summary>
@@ -68,19 +64,21 @@ public sealed record QuorumMemberStatus
     /// <summary>The failure zone of the node, or null.</summary>
     public string? Zone { get; init; }
 
-    /// <summary>Whether it votes. A learner does not: it gets a copy of the data and counts for nothing.</summary>
+    /// <summary>
+    /// Whether the node is a voter. A learner replicates the store, but does not count towards a quorum.
+    /// </summary>
     public required bool IsVoter { get; init; }
 
-    /// <summary>Whether it leads.</summary>
+    /// <summary>Whether the node is the Raft leader.</summary>
     public required bool IsLeader { get; init; }
 
-    /// <summary>Whether another node takes its place.</summary>
+    /// <summary>Whether the node is being replaced.</summary>
     public required bool IsLeaving { get; init; }
 
-    /// <summary>Whether the leader has heard it within the last election time-out.</summary>
+    /// <summary>Whether the leader has heard from the node within the last election timeout.</summary>
     public required bool IsHeard { get; init; }
 
-    /// <summary>The time since the leader last heard it. A new leader counts from its election.</summary>
+    /// <summary>The time since the leader last heard from the node. A new leader counts from its election.</summary>
     public required TimeSpan Silence { get; init; }
 
     internal static QuorumMemberStatus Of(QuorumMember member, MemberState state, ulong leader) =>
@@ -98,14 +96,16 @@ public sealed record QuorumMemberStatus
         };
 }
 
-/// <summary>
-/// When silent voters are replaced without an operator. Both times are off by default, because a long restart looks
-/// like a lost machine, and each replacement costs a whole copy of the data.
-/// </summary>
+/// <summary>Specifies when unresponsive voters are replaced automatically. By default, they never are.</summary>
 /// <param name="ReadmitAfter">
-/// The silence after which the empty data directory that came back under the voter's name takes its place. Null: never.
+/// How long a voter must be unresponsive before a node with its name and an empty data directory replaces it; null for
+/// never.
 /// </param>
 /// <param name="ReplaceAfter">
-/// The silence after which any willing node of the same failure zone takes its place. Null: never.
+/// How long a voter must be unresponsive before any eligible node in the same failure zone replaces it; null for never.
 /// </param>
+/// <remarks>
+/// Choose delays longer than any restart: a long restart looks like a lost machine, and each replacement copies the
+/// whole store.
+/// </remarks>
 public sealed record QuorumPolicy(TimeSpan? ReadmitAfter = null, TimeSpan? ReplaceAfter = null);

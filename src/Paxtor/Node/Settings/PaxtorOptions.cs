@@ -3,54 +3,81 @@ using Paxtor.Quorum.Voter;
 
 namespace Paxtor;
 
-/// <summary>The settings of a node. In an application they come from the configuration section <c>Paxtor</c>.</summary>
+/// <summary>Options for a Paxtor node.</summary>
+/// <remarks>
+/// With a host, they are read from the configuration section <c>Paxtor</c>, then from <c>ConnectionStrings:paxtor</c>,
+/// and then from the callback of <c>AddPaxtor</c>. Write times as <c>30s</c>, <c>500ms</c> or <c>00:00:30</c>; a number
+/// alone means days. Do not use <c>Bind</c> or <c>Get&lt;T&gt;</c> for this class, since they merge lists by index.
+/// </remarks>
+/// <example>
+/// <code>
+/// builder.AddPaxtor(options =&gt;
+/// {
+///     options.Name = "n1@n1.example";
+///     options.Quorum.Add("n1@n1.example:4700, n2@n2.example:4700, n3@n3.example:4700");
+///     options.DataDirectory = "/var/lib/paxtor";
+///     options.SecretFile = "/etc/paxtor/secret";
+/// });
+/// </code>
+/// </example>
 public sealed class PaxtorOptions
 {
     /// <summary>The name of the configuration section, <c>Paxtor</c>.</summary>
     public const string SectionName = "Paxtor";
 
-    /// <summary>The value of <see cref="Quorum"/> for a quorum of this node alone, <c>single</c>.</summary>
+    /// <summary>The <see cref="Quorum"/> value for a one-node cluster, <c>single</c>.</summary>
     public const string SingleQuorum = "single";
 
     /// <summary>
-    /// The name of this node, <c>name@host</c>. A voter must have the name that <see cref="Quorum"/> lists. Default:
-    /// the name that the data in <see cref="DataDirectory"/> belongs to. Without data, the default is made of the names
-    /// of the program and the machine. A node that does not vote also gets eight random digits.
+    /// The name of this node, <c>name@host</c>. A voter's name must match its entry in <see cref="Quorum"/>.
     /// </summary>
+    /// <remarks>
+    /// The default is the name recorded in <see cref="DataDirectory"/>. Otherwise it is derived from the program and
+    /// machine names, with eight random digits added for a client. The limit is 64 characters for the name, and 253 for
+    /// the host.
+    /// </remarks>
     public string? Name { get; set; }
 
-    /// <summary>
-    /// The name of the cluster, the same on every node. Nodes of other clusters are refused. Default <c>paxtor</c>.
-    /// </summary>
+    /// <summary>The name of the cluster, which must be the same on all nodes. The default is <c>paxtor</c>.</summary>
+    /// <remarks>
+    /// Nodes of other clusters are rejected. Applications in one PostgreSQL schema share all keys unless their cluster
+    /// names differ.
+    /// </remarks>
     public string Cluster { get; set; } = "paxtor";
 
     /// <summary>
-    /// The endpoint on which the node listens, <c>host:port</c>. <c>*:4700</c> listens on every address. Port 0 takes a
-    /// free port. Default: the endpoint that <see cref="Quorum"/> lists for this node. If its host is a DNS name, the
-    /// node listens on that port of every address. A node that does not vote does not listen by default. Then it can
-    /// only use connections that it has opened itself, so at least one of two nodes must listen for their processes to
-    /// reach each other. But one that uses PostgreSQL or is set up by a connection string, and declares process
-    /// classes, listens on a free port of the address from which it reaches the cluster.
+    /// The endpoint to listen on: <c>host:port</c>, or <c>*:port</c> for all addresses. Port 0 picks a free port.
     /// </summary>
+    /// <remarks>
+    /// <para>A voter defaults to its entry in <see cref="Quorum"/>, on all addresses if the host is a DNS name.</para>
+    /// <para>A client does not listen by default, and actors on two nodes can reach each other only if at least one
+    /// node listens. However, a client that declares actor classes and uses PostgreSQL or a connection string listens
+    /// on a free port of the address from which it reaches the cluster.</para>
+    /// </remarks>
     public string? Listen { get; set; }
 
     /// <summary>
-    /// The endpoint at which other nodes reach this one, <c>host:port</c>. Set it when it differs from
-    /// <see cref="Listen"/>, as with port forwarding. Default: the endpoint that <see cref="Quorum"/> lists for this
-    /// node, or that of <see cref="Listen"/>. If that is every address of the machine, the default is the host in this
-    /// node's name. An IPv6 address needs brackets, unless the port is that of <see cref="Listen"/>.
+    /// The <c>host:port</c> that other nodes connect to. Set it if it differs from <see cref="Listen"/>, as with NAT or
+    /// port forwarding.
     /// </summary>
+    /// <remarks>
+    /// The default is this node's entry in <see cref="Quorum"/>, or else <see cref="Listen"/>. If that covers all
+    /// addresses, the host in the node's name is used. An IPv6 address needs brackets, unless the port is that of
+    /// <see cref="Listen"/>.
+    /// </remarks>
     public string? Advertise { get; set; }
 
     /// <summary>
-    /// The voters that found the cluster, the same on every node. Later they only say where to look for the voters,
-    /// which <c>paxtor quorum set</c> changes. Each is <c>name@host:port</c>: <c>n1@n1.example:4700</c> is the node
-    /// <c>n1@n1.example</c> at the endpoint <c>n1.example:4700</c>. If the address has changed, write the name,
-    /// <c>=</c> and the endpoint: <c>n1@10.0.0.1=10.1.0.1:4700</c>. One entry may contain several, separated by commas.
-    /// The single word <c>single</c> makes this node the only voter. Required, except for another <see cref="Engine"/>.
-    /// In a configuration it is a text or a list, and the last source that sets it wins as a whole.
+    /// The voter list: up to nine voters as <c>name@host:port</c>, or <c>single</c> for a one-node cluster. Required
+    /// unless another <see cref="Engine"/> is selected.
     /// </summary>
     /// <remarks>
+    /// <para>Use the same list on all nodes. It defines the voters at bootstrap; afterwards it only tells a node where
+    /// to look for them, and <c>paxtor quorum set</c> changes them.</para>
+    /// <para><c>n1@n1.example:4700</c> is the node <c>n1@n1.example</c> at the endpoint <c>n1.example:4700</c>. If a
+    /// voter's address has changed, append the new endpoint to its name: <c>n1@10.0.0.1=10.1.0.1:4700</c>. An entry may
+    /// hold several voters, separated by commas. In configuration, the value is a string or a list, and the last source
+    /// that sets it replaces it as a whole.</para>
     /// <para>A node follows a cluster as soon as a majority of the listed voters belongs to it. Otherwise it waits for
     /// more responses, and rejects the cluster while another listed voter works in a different one. It never switches
     /// clusters without a restart.</para>
@@ -60,10 +87,13 @@ public sealed class PaxtorOptions
     public IList<string> Quorum { get; } = [];
 
     /// <summary>
-    /// Whether probable mistakes stop the node's start instead of being logged as warnings: a setting that is ignored
-    /// or ambiguous, and an actor class or singleton whose constructor needs a missing service. Default false; a named
-    /// node takes its default from <c>Paxtor:Strict</c>.
+    /// Whether likely configuration mistakes stop startup instead of logging a warning. The default is false; a named
+    /// node inherits <c>Paxtor:Strict</c>.
     /// </summary>
+    /// <remarks>
+    /// Examples are an ignored or ambiguous setting, and an actor or singleton whose constructor needs a missing
+    /// service.
+    /// </remarks>
     public bool Strict { get; set; }
 
     /// <summary>Where <see cref="Quorum"/> was read. Null if only code has set it.</summary>
@@ -76,42 +106,47 @@ public sealed class PaxtorOptions
     internal string? FreePort { get; set; }
 
     /// <summary>
-    /// The engine, if it is not the embedded quorum. A package sets it, by <c>UsePostgreSql</c> or <c>UseEtcd</c>.
-    /// Then <see cref="Quorum"/> and <see cref="DataDirectory"/> must not be set. Default null: the embedded quorum.
+    /// The store engine, which <c>UsePostgreSql</c> and <c>UseEtcd</c> set. The default is null, for the embedded
+    /// quorum.
     /// </summary>
+    /// <remarks>With another engine, <see cref="Quorum"/> and <see cref="DataDirectory"/> must not be set.</remarks>
     public StoreEngine? Engine { get; set; }
 
     /// <summary>
-    /// The directory of a voter's data, for this node alone. Required for a voter. Any other node that has one can
-    /// become a voter later, by <c>paxtor quorum set</c>. It works as a client until then, and needs
-    /// <see cref="Listen"/>.
+    /// The directory for this node's Raft log and snapshots, which no other node may use. Required for a voter.
     /// </summary>
     /// <remarks>
-    /// At startup the node restricts the directory to its own user (mode 0700). It logs a warning instead if the
-    /// directory has subdirectories or belongs to another user. It never deletes or renames files other than its own.
+    /// <para>At startup the node restricts the directory to its own user (mode 0700). It logs a warning instead if the
+    /// directory has subdirectories or belongs to another user. It never deletes or renames files other than its
+    /// own.</para>
+    /// <para>A client with a data directory and <see cref="Listen"/> is eligible to become a voter through
+    /// <c>paxtor quorum set</c>.</para>
+    /// <para>Use a local disk with room for 1 GiB plus five times the size of the store. A new voter preallocates two
+    /// log files of 64 MiB and a reserve of 8 MiB; on a smaller disk it takes less, but allow at least 16 MiB.</para>
     /// </remarks>
     public string? DataDirectory { get; set; }
 
     /// <summary>
-    /// Whether an empty <see cref="DataDirectory"/> may found a cluster, together with those of the other nodes in
-    /// <see cref="Quorum"/>. If false, this node can only join a cluster. Set it to false after the first start where
-    /// all directories could be lost at once: otherwise a new cluster would begin without a word. Default true.
+    /// Whether an empty <see cref="DataDirectory"/> may bootstrap a new cluster with the other voters in
+    /// <see cref="Quorum"/>. The default is true.
     /// </summary>
+    /// <remarks>
+    /// If false, the node can only join an existing cluster. Set it to false after the first start, so that voters that
+    /// lose their disks cannot silently bootstrap a new one.
+    /// </remarks>
     public bool Found { get; set; } = true;
 
-    /// <summary>
-    /// The failure zone of this node, such as a data center. A voter that is replaced automatically is replaced by a
-    /// node of its zone. Default null.
-    /// </summary>
+    /// <summary>The failure zone of this node, such as a data center. The default is null.</summary>
+    /// <remarks>Automatic replacement of a voter picks a node in the same zone.</remarks>
     public string? Zone { get; set; }
 
-    /// <summary>Whether a voter keeps its data on disk. Default <see cref="DurabilityMode.Disk"/>.</summary>
+    /// <summary>Whether a voter keeps its data on disk. The default is <see cref="DurabilityMode.Disk"/>.</summary>
     public DurabilityMode Durability { get; set; } = DurabilityMode.Disk;
 
     /// <summary>
-    /// Whether a voter on Linux writes its log with direct I/O, if the file system supports it. Otherwise it writes
-    /// through the page cache, which is as durable and a little slower. Default true.
+    /// Whether a voter on Linux writes its log with direct I/O where the file system supports it. The default is true.
     /// </summary>
+    /// <remarks>Otherwise it writes through the page cache, which is equally durable and slightly slower.</remarks>
     public bool DirectIO { get; set; } = true;
 
     /// <summary>
@@ -149,88 +184,111 @@ public sealed class PaxtorOptions
     /// <summary>How often the files with credentials are read again. Set by tests.</summary>
     internal TimeSpan CredentialInterval { get; set; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>
-    /// The secret of the cluster, made by <c>paxtor secret new</c>. Default null. Without secret and certificates, only
-    /// loopback endpoints are allowed.
-    /// </summary>
+    /// <summary>The cluster's shared secret, created by <c>paxtor secret new</c>. The default is null.</summary>
+    /// <remarks>
+    /// Without a secret or certificates, only loopback endpoints are allowed. Unlike <see cref="SecretFile"/>, this
+    /// value is read only at startup.
+    /// </remarks>
     public string? Secret { get; set; }
 
-    /// <summary>
-    /// A file that contains the secret, instead of <see cref="Secret"/>. Other users must not be able to read it. While
-    /// the cluster changes to a new secret, the file contains both, one a line. Default null.
-    /// </summary>
+    /// <summary>A file that contains the shared secret, instead of <see cref="Secret"/>. The default is null.</summary>
+    /// <remarks>
+    /// The file must not be readable by other users, and is reread every 10 s. During a rotation it holds the old and
+    /// new secrets, one per line and at most four.
+    /// </remarks>
     public string? SecretFile { get; set; }
 
-    /// <summary>
-    /// The certificate of this node, a PEM file, instead of a secret. Needs <see cref="AuthorityFile"/>. Default null.
-    /// </summary>
+    /// <summary>A PEM file with this node's certificate, used instead of a secret. The default is null.</summary>
+    /// <remarks>
+    /// It requires <see cref="AuthorityFile"/>. The node rereads the files every 10 s, and warns from 14 days before
+    /// the certificate expires.
+    /// </remarks>
     public string? CertificateFile { get; set; }
 
     /// <summary>
-    /// The private key of <see cref="CertificateFile"/>, a PEM file. Default null: <see cref="CertificateFile"/>
-    /// contains the key.
+    /// A PEM file with the certificate's private key. By default, the key is read from <see cref="CertificateFile"/>.
     /// </summary>
     public string? CertificateKeyFile { get; set; }
 
-    /// <summary>The authorities that sign the certificates of the nodes, a PEM file. Default null.</summary>
+    /// <summary>A PEM file with the CAs that sign the nodes' certificates. The default is null.</summary>
+    /// <remarks>Use a dedicated CA, because a certificate without a role grants operator rights.</remarks>
     public string? AuthorityFile { get; set; }
 
-    /// <summary>The revoked certificates (CRLs), a PEM file. Default null.</summary>
+    /// <summary>A PEM file with certificate revocation lists (CRLs). The default is null.</summary>
+    /// <remarks>Revoking a certificate also closes its connections. CRL dates are ignored.</remarks>
     public string? RevocationFile { get; set; }
 
     /// <summary>
-    /// How long the node keeps its locks and names after its last contact with the quorum. Whole seconds, from 2 s to 1
-    /// h. Default 10 s.
+    /// The session TTL: how long the node keeps its locks and actors after its last contact with the quorum. It takes
+    /// whole seconds from 2 s to 1 h, and the default is 10 s.
     /// </summary>
+    /// <remarks>
+    /// A shorter TTL speeds up failover, but tolerates only shorter stalls: the TTL minus <see cref="SessionMargin"/>
+    /// and <see cref="SessionRenewal"/>, or 5.7 s by default. With a TTL of 2 s, set both to 200 ms, and
+    /// <see cref="ElectionTimeout"/> to 500 ms.
+    /// </remarks>
     public TimeSpan SessionTimeToLive { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// How often the node renews its session. At most half of <see cref="SessionTimeToLive"/> without
-    /// <see cref="SessionMargin"/>. Default: a third of <see cref="SessionTimeToLive"/>, or that half if it is less.
+    /// The interval between session renewals, at most (<see cref="SessionTimeToLive"/> - <see cref="SessionMargin"/>) /
+    /// 2. The default is a third of the TTL, capped at that limit.
     /// </summary>
     public TimeSpan? SessionRenewal { get; set; }
 
     /// <summary>
-    /// How long before the quorum the node itself counts its session as over, in case their clocks run at different
-    /// speeds. At most half of <see cref="SessionTimeToLive"/>. Default 1 s.
+    /// How much earlier than the cluster the node considers its session expired, to allow for clock drift. The default
+    /// is 1 s, and the maximum is half of <see cref="SessionTimeToLive"/>.
     /// </summary>
     public TimeSpan SessionMargin { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// Extra time for owners with <see cref="OnLost.FailFast"/> to stop after the session is lost. It is rounded up to
-    /// whole seconds and extends the lease, so a takeover after a machine failure takes that much longer. Default null:
-    /// 10 s for a node on PostgreSQL with singletons or actors and a TTL of at least 10 s, otherwise 0.
+    /// Extra time for <see cref="OnLost.FailFast"/> owners to stop after the session is lost, from 0 to 10 min.
     /// </summary>
+    /// <remarks>
+    /// <para>The default, null, means 10 s for a node on PostgreSQL that has actors or <c>FailFast</c> singletons and a
+    /// TTL of at least 10 s, and otherwise 0. The value is rounded up to whole seconds and extends the lease, so a
+    /// takeover after a machine failure takes that much longer.</para>
+    /// <para>If an owner is still running 1.5 s before the grace expires, a node on PostgreSQL and Linux closes all
+    /// connections of its process to the database's port, so that blocked commands fail.</para>
+    /// </remarks>
     public TimeSpan? SessionGrace { get; set; }
 
     internal bool HasFailFastSingleton { get; set; }
 
     /// <summary>
-    /// Whether a small process watches this one on Linux. When this one crashes, other nodes get its locks and names
-    /// within about 50 ms, and not only after <see cref="SessionTimeToLive"/>. Default true.
+    /// Whether to start a crash witness on Linux: a helper process that reports a crash of this one, so that other
+    /// nodes take over within about 50 ms instead of after <see cref="SessionTimeToLive"/>. The default is true.
     /// </summary>
+    /// <remarks>
+    /// The witness needs <c>sh</c> and <c>grep</c> and, with PostgreSQL or etcd, other nodes that listen. Failover
+    /// falls back to the TTL if the witness is killed with the application, and while child processes are running or a
+    /// core dump is being written. Repeated crashes are handled after 1, 2, 4 s and so on.
+    /// </remarks>
     public bool SessionWitness { get; set; } = true;
 
     /// <summary>
-    /// How long other nodes wait after a crash of this one, or any other loss of its session, before they take its
-    /// locks and names. What it had sent before, such as a statement to a database, may still take effect. Set it to
-    /// the longest of these times if a resource does not check fencing tokens. It extends the node's lease, so it also
-    /// holds when the machine dies. At most an hour. Default 0.
+    /// Extra time that other nodes wait before taking over this node's locks and actors after a crash or any other loss
+    /// of its session. The range is 0 to 1 h, and the default is 0.
     /// </summary>
     /// <remarks>
-    /// The lease is extended by whole seconds, rounded up, to at most an hour. After a crash that the witness reports,
-    /// others wait only for this delay; after a machine failure or a partition, for up to the TTL plus this delay.
+    /// <para>A request that the node has already sent, such as a database statement, can still take effect. If a
+    /// resource does not check fencing tokens, set this to the duration of its longest operation.</para>
+    /// <para>The delay is rounded up to whole seconds to extend the lease, which lasts at most an hour. After a crash
+    /// that the witness reports, others wait only for this delay; after a machine failure or a partition, for up to the
+    /// TTL plus this delay.</para>
     /// </remarks>
     public TimeSpan SessionCrashDelay { get; set; }
 
     /// <summary>
-    /// Whether the node keeps its locks and names while its process is paused, as at a breakpoint, and calls do not
-    /// time out meanwhile. Default null: true in the Development environment if the node is the only voter, or starts
-    /// under a debugger or Aspire; otherwise false.
+    /// Whether the node keeps its locks and actors, and suspends call timeouts, while its process is paused, as at a
+    /// breakpoint. Do not enable it in production.
     /// </summary>
     /// <remarks>
-    /// In a cluster, the node's lease is two hours longer for that. If its process ends, nodes of the same machine take
-    /// over. If its machine fails or reboots, others wait for those two hours, so do not use it in production.
+    /// <para>The default, null, enables it in the Development environment if the node is a one-node cluster, or starts
+    /// under a debugger or Aspire.</para>
+    /// <para>In a cluster, it extends the node's lease by two hours, or about one with a member credential on the
+    /// embedded quorum. If the process exits, a Development node of the same machine and user with an operator
+    /// credential takes over. After a partition, machine failure or reboot, others wait for the lease to expire.</para>
     /// </remarks>
     public bool? SurvivePauses { get; set; }
 
@@ -239,30 +297,36 @@ public sealed class PaxtorOptions
 
     internal HostKind Host { get; set; }
 
-    /// <summary>
-    /// How often the leader sends heartbeats to the other voters. The same on every voter. Default 100 ms.
-    /// </summary>
+    /// <summary>The interval between Raft heartbeats, from 1 ms to 30 s. The default is 100 ms.</summary>
+    /// <remarks>Use the same value on all voters.</remarks>
     public TimeSpan Heartbeat { get; set; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>
-    /// The longest time that a voter waits for a leader before it starts an election. Each wait is up to a quarter
-    /// longer, at random. If no voter was late in the last minutes, it waits only for four heartbeats. Default 800 ms.
+    /// The longest time that a voter waits for a leader before it starts an election, from twice
+    /// <see cref="Heartbeat"/> to 1 min. The default is 800 ms.
     /// </summary>
-    /// <remarks>Use the same value on every voter, and at least twice <see cref="Heartbeat"/>.</remarks>
+    /// <remarks>
+    /// Use the same value on all voters. Jitter adds up to 25% to each wait. If no voter was late in the last few
+    /// minutes, the wait is only four heartbeats.
+    /// </remarks>
     public TimeSpan ElectionTimeout { get; set; } = TimeSpan.FromMilliseconds(800);
 
     /// <summary>
-    /// The longest time for one request to the quorum. Default 1.8 s, so that an error is reported within 2 s.
+    /// The timeout of one store request, from 100 ms to 1 min. The default is 1.8 s, so that quorum loss is reported
+    /// within 2 s.
     /// </summary>
     public TimeSpan RequestTimeout { get; set; } = TimeSpan.FromMilliseconds(1_800);
 
     /// <summary>The limits of the node's locks.</summary>
     public LockServiceOptions Locks { get; set; } = new();
 
-    /// <summary>The process classes that the node declares, and how messages are sent.</summary>
+    /// <summary>The actor classes that the node declares, and its messaging options.</summary>
     public ProcessOptions Processes { get; } = new();
 
-    /// <summary>The longest time for leaving the cluster in order. Then the node ends anyway. Default 5 s.</summary>
+    /// <summary>
+    /// The time limit for a graceful shutdown, after which the node stops anyway. The default is 5 s, and the maximum
+    /// is 10 min.
+    /// </summary>
     /// <remarks>
     /// Allow for the time that the node's actors need to stop, since each moves only after it has exited. If a voter's
     /// disk hangs, shutdown still completes, but the data directory stays in use until the disk responds or the
@@ -271,15 +335,15 @@ public sealed class PaxtorOptions
     public TimeSpan StopTimeout { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Called once when the node cannot go on, because its disk has failed or an invariant is broken. It runs on a
-    /// thread of the node. The node has stopped working, and the owners of its locks and names get their lost signals.
-    /// Calls of its locks may never complete. Default null: the program ends at once
-    /// (<see cref="Environment.FailFast(string, Exception)"/>). Nothing else can stop code that still believes it owns
-    /// a lock.
+    /// A callback that handles a fatal error, such as a disk failure or a broken invariant, and must exit the process
+    /// promptly. The default, null, calls <see cref="Environment.FailFast(string, Exception)"/>.
     /// </summary>
     /// <remarks>
-    /// It is also called when an owner with <see cref="OnLost.FailFast"/> does not stop in time, so it must exit the
-    /// process promptly. Otherwise that owner keeps running alongside its successor.
+    /// <para>It is called once, on one of the node's threads. The node has stopped working: the <c>Lost</c> tokens of
+    /// its locks and actors are cancelled, and lock calls may never complete.</para>
+    /// <para>It is also called when an <see cref="OnLost.FailFast"/> owner does not stop in time. Unless the process
+    /// exits, that owner keeps running alongside its successor.</para>
+    /// <para>Without a callback, a process whose output is blocked is killed 200 ms later, with exit code 137.</para>
     /// </remarks>
     public Action<Exception>? OnFatal { get; set; }
 

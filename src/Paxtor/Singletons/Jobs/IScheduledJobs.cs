@@ -3,37 +3,45 @@ using Paxtor.Foundation;
 namespace Paxtor;
 
 /// <summary>
-/// Inspects and controls the scheduled jobs of a cluster: the singletons that <c>AddClusterSingleton</c> has added with
-/// a <see cref="Schedule"/>. Inject it, or use <see cref="PaxtorNode.Jobs"/>. It works on every node, also on one that
-/// registers no job. Thread-safe.
+/// Inspects and controls scheduled jobs: the singletons that <c>AddClusterSingleton</c> registers with a
+/// <see cref="Schedule"/>. Thread-safe.
 /// </summary>
 /// <remarks>
-/// A viewer may read. Changes need the role of a member whose key prefixes cover the job, and are written to the audit
-/// log first. Nodes of a release without this interface ignore pauses and leave requests waiting.
+/// <para>Inject it, or use <see cref="PaxtorNode.Jobs"/>, on any node, even one that registers no job. Viewers can
+/// read. Changes require the member role with key prefixes that cover the job, and are written to the audit log
+/// first.</para>
+/// <para>Pauses, requests and the history survive restarts and are part of a backup, but not of a state export. Nodes
+/// of a release without this interface ignore pauses and leave requests waiting.</para>
 /// </remarks>
+/// <example>
+/// <code>
+/// app.MapPost("/report/run", (IScheduledJobs jobs) =&gt; jobs.RunNowAsync("report"));
+/// app.MapGet("/report/status", async (IScheduledJobs jobs) =&gt;
+/// {
+///     ScheduledJobInfo job = await jobs.GetAsync("report");
+///     return job.IsPaused ? "Paused" : $"Next run: {job.NextDue}";
+/// });
+/// </code>
+/// </example>
 public interface IScheduledJobs
 {
     /// <summary>
     /// Lists the jobs with their histories, ordered by key. An unreadable one is logged and left out.
     /// </summary>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
     Task<IReadOnlyList<ScheduledJobInfo>> ListAsync(CancellationToken cancellationToken = default);
 
-    /// <summary>Reads one job with its history.</summary>
-    /// <param name="key">The key that was given to <c>AddClusterSingleton</c>.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <summary>Returns a job with its history.</summary>
+    /// <param name="key">The key passed to <c>AddClusterSingleton</c>.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="ScheduledJobNotFoundException">There is no such job.</exception>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
     Task<ScheduledJobInfo> GetAsync(LockKey key, CancellationToken cancellationToken = default);
 
-    /// <summary>
-    /// Requests an extra run, and returns once the request is durable. The job's leader starts it as soon as no run is
-    /// in progress, even while the job is paused. Requests that wait at the same time share one run. The due times of
-    /// the schedule stay as they are.
-    /// </summary>
-    /// <param name="key">The key that was given to <c>AddClusterSingleton</c>.</param>
-    /// <param name="cancellationToken">Ends the wait. The change may be made nevertheless.</param>
+    /// <summary>Requests an extra run of a job, and returns once the request is durable.</summary>
+    /// <param name="key">The key passed to <c>AddClusterSingleton</c>.</param>
+    /// <param name="cancellationToken">Cancels the wait. The change may still take effect.</param>
     /// <returns>The <see cref="ScheduledJobRun.Due"/> of that run, which is the time of the request.</returns>
     /// <exception cref="ScheduledJobNotFoundException">There is no such job.</exception>
     /// <exception cref="AccessDeniedException">The node's credential does not allow it.</exception>
@@ -42,35 +50,40 @@ public interface IScheduledJobs
     /// <exception cref="QuorumUnavailableException">
     /// There is no quorum. If it was lost during the call, the change may have been made.
     /// </exception>
+    /// <remarks>
+    /// The job's leader starts the run as soon as no other is in progress, even while the job is paused. Waiting
+    /// requests share one run, and scheduled due times do not shift. A failed run is retried like any other, until a
+    /// newer request replaces it. If the store is full, the run may start a minute late.
+    /// </remarks>
     Task<DateTimeOffset> RunNowAsync(LockKey key, CancellationToken cancellationToken = default);
 
-    /// <summary>
-    /// Pauses a job until <see cref="ResumeAsync"/>, across restarts. A run in progress continues, but no scheduled run
-    /// or retry starts. Does nothing if the job is paused.
-    /// </summary>
+    /// <summary>Pauses a job until <see cref="ResumeAsync"/> is called, even across restarts.</summary>
     /// <inheritdoc cref="RunNowAsync" path="/param|/exception"/>
+    /// <remarks>
+    /// A run in progress continues, but no scheduled run or retry starts. Pausing a paused job has no effect.
+    /// </remarks>
     Task PauseAsync(LockKey key, CancellationToken cancellationToken = default);
 
-    /// <summary>
-    /// Resumes a paused job. Due times within the pause are skipped, except that of <see cref="Schedule.At"/>. Does
-    /// nothing if the job is not paused.
-    /// </summary>
+    /// <summary>Resumes a paused job. It has no effect if the job is not paused.</summary>
     /// <inheritdoc cref="RunNowAsync" path="/param|/exception"/>
+    /// <remarks>Due times that passed during the pause are skipped, except that of <see cref="Schedule.At"/>.</remarks>
     Task ResumeAsync(LockKey key, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Cancels the stopping token of the run in progress, and returns once that order is durable. The run is not
-    /// retried. Later due times and waiting requests run normally, once it has returned.
+    /// Cancels the run in progress through its stopping token, and returns once the request is durable.
     /// </summary>
-    /// <returns>False if no run is in progress, which includes one that waits for its start or a retry.</returns>
+    /// <returns>
+    /// False if no run is in progress. A run that is waiting to start or to be retried does not count.
+    /// </returns>
     /// <inheritdoc cref="RunNowAsync" path="/param|/exception"/>
+    /// <remarks>The run is not retried. After it returns, later due times and waiting requests run normally.</remarks>
     Task<bool> CancelAsync(LockKey key, CancellationToken cancellationToken = default) =>
         throw DefaultMember.NotSupported(this, nameof(CancelAsync));
 
-    /// <summary>Cancels the run in progress only if it is a certain one, such as one that a user has seen.</summary>
-    /// <param name="key">The key that was given to <c>AddClusterSingleton</c>.</param>
+    /// <summary>Cancels the run in progress only if it has the given due time.</summary>
+    /// <param name="key">The key passed to <c>AddClusterSingleton</c>.</param>
     /// <param name="due">The run's <see cref="ScheduledJobRun.Due"/>, which <see cref="RunNowAsync"/> returns.</param>
-    /// <param name="cancellationToken">Ends the wait. The change may be made nevertheless.</param>
+    /// <param name="cancellationToken">Cancels the wait. The change may still take effect.</param>
     /// <returns>False if that run is not in progress.</returns>
     /// <inheritdoc cref="RunNowAsync" path="/exception"/>
     Task<bool> CancelAsync(LockKey key, DateTimeOffset due, CancellationToken cancellationToken = default) =>

@@ -1,11 +1,13 @@
 namespace Paxtor;
 
-/// <summary>What a cluster singleton does with a due time that has passed without a complete run.</summary>
+/// <summary>Specifies what a scheduled job does about a missed or interrupted run.</summary>
 public enum LateRun
 {
-    /// <summary>It runs as soon as a node can. Of several due times that have passed, only the latest counts.</summary>
+    /// <summary>
+    /// Runs the job as soon as possible. If several due times have passed, it runs once, for the latest.
+    /// </summary>
     Run,
 
-    /// <summary>It waits for the next due time.</summary>
+    /// <summary>Skips the run and waits for the next due time.</summary>
     Skip,
 }

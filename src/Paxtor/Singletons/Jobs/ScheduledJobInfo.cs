@@ -3,10 +3,10 @@ using Paxtor.State;
 
 namespace Paxtor;
 
-/// <summary>A scheduled job, as <see cref="IScheduledJobs"/> has read it.</summary>
+/// <summary>A snapshot of a scheduled job's status and history, returned by <see cref="IScheduledJobs"/>.</summary>
 public sealed record ScheduledJobInfo
 {
-    /// <summary>The key that was given to <c>AddClusterSingleton</c>.</summary>
+    /// <summary>The key passed to <c>AddClusterSingleton</c>.</summary>
     public required LockKey Key { get; init; }
 
     /// <summary>The schedule, as the job's last leader has recorded it.</summary>
@@ -43,6 +43,7 @@ public sealed record ScheduledJobInfo
     public bool IsStopping { get; init; }
 
     /// <summary>The last 20 attempts, newest first, including one in progress.</summary>
+    /// <remarks>A full store may keep fewer.</remarks>
     public IReadOnlyList<ScheduledJobRun> Runs { get; init; } = [];
 
     /// <summary>The last scheduled run, which is all that nodes of older releases record.</summary>

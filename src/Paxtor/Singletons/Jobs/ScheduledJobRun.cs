@@ -1,40 +1,44 @@
 namespace Paxtor;
 
-/// <summary>One attempt of a scheduled job, as its history shows it.</summary>
+/// <summary>One attempt in the history of a scheduled job.</summary>
 public sealed record ScheduledJobRun
 {
-    /// <summary>Its <see cref="SingletonTenure.Due"/>, which all attempts of one run share.</summary>
+    /// <summary>The run's <see cref="SingletonTenure.Due"/>, which all its attempts share.</summary>
     public required DateTimeOffset Due { get; init; }
 
-    /// <summary>When it started, in UTC, by the clock of its node.</summary>
+    /// <summary>When the attempt started, in UTC, by the clock of its node.</summary>
     public required DateTimeOffset Started { get; init; }
 
-    /// <summary>How long it took. Null while it runs, and if its node could not record the end.</summary>
+    /// <summary>
+    /// How long the attempt took. Null while it is running, or if its node could not record the outcome.
+    /// </summary>
     public TimeSpan? Duration { get; init; }
 
-    /// <summary>How it ended.</summary>
+    /// <summary>The outcome of the attempt.</summary>
     public required ScheduledJobOutcome Outcome { get; init; }
 
-    /// <summary>Why it ran.</summary>
+    /// <summary>What triggered the run.</summary>
     public ScheduledJobTrigger Trigger { get; init; }
 
-    /// <summary>The number of the attempt for this due time, from 1.</summary>
+    /// <summary>The attempt number for this due time, starting at 1.</summary>
     public int Attempt { get; init; } = 1;
 
-    /// <summary>The node that ran it, <c>name@host</c>.</summary>
+    /// <summary>The node that ran the attempt, <c>name@host</c>.</summary>
     public required string Node { get; init; }
 
-    /// <summary>Why it failed: the exception and its causes, cut to 300 characters. Otherwise null.</summary>
+    /// <summary>
+    /// The exception of a failed attempt with its causes, truncated to 300 characters; otherwise null.
+    /// </summary>
     public string? Error { get; init; }
 
     /// <summary>Whether it was the last attempt that <see cref="ClusterSingletonOptions.MaxRetries"/> allows.</summary>
     public bool RetriesExhausted { get; init; }
 }
 
-/// <summary>How an attempt of a scheduled job ended.</summary>
+/// <summary>Specifies the outcome of a scheduled job's attempt.</summary>
 public enum ScheduledJobOutcome
 {
-    /// <summary>It has not ended.</summary>
+    /// <summary>The attempt is in progress.</summary>
     Running = 0,
 
     /// <summary>The job completed.</summary>
@@ -43,20 +47,24 @@ public enum ScheduledJobOutcome
     /// <summary>The job threw an exception, timed out, or was interrupted with no retry left.</summary>
     Failed = 2,
 
-    /// <summary>Its node shut down, crashed or lost the leadership.</summary>
+    /// <summary>The attempt's node shut down, crashed or lost leadership.</summary>
     Interrupted = 3,
 
-    /// <summary>It was cancelled from code, the command or the dashboard, and is not retried.</summary>
+    /// <summary>The run was cancelled from code, the command line or the dashboard, and is not retried.</summary>
     Cancelled = 4,
 }
 
-/// <summary>Why a scheduled job runs. A retry has the trigger of its first attempt.</summary>
+/// <summary>
+/// Specifies what triggered a run of a scheduled job. A retry keeps the trigger of the first attempt.
+/// </summary>
 public enum ScheduledJobTrigger
 {
-    /// <summary>A due time of its schedule has come.</summary>
+    /// <summary>The job became due according to its schedule.</summary>
     Schedule = 0,
 
-    /// <summary><see cref="IScheduledJobs.RunNowAsync"/>, the command or the dashboard requested it.</summary>
+    /// <summary>
+    /// The run was requested through <see cref="IScheduledJobs.RunNowAsync"/>, the command line or the dashboard.
+    /// </summary>
     Manual = 1,
 
     /// <summary>The application started, and <see cref="ClusterSingletonOptions.RunAtStart"/> is set.</summary>
