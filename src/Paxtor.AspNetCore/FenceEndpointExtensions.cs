@@ -5,42 +5,43 @@ using Paxtor.AspNetCore;
 
 namespace Microsoft.AspNetCore.Builder;
 
-/// <summary>Protects endpoints against requests of former owners of a lock.</summary>
+/// <summary>Extension methods that protect endpoints against requests from a former lock owner.</summary>
 public static class FenceEndpointExtensions
 {
-    /// <summary>
-    /// Lets an endpoint accept writes only from the present owner of a lock. The request names the lock in the header
-    /// <see cref="LockFence.HeaderName"/>, as <c>client.PostAsync(uri, content, held)</c> sends it. The cluster is
-    /// asked for the owner, so all instances of the service agree.
-    /// </summary>
+    /// <summary>Restricts writes to an endpoint to the current owner of a lock.</summary>
     /// <typeparam name="TBuilder">The type of the builder.</typeparam>
     /// <param name="builder">An endpoint, a group of endpoints, or all controllers.</param>
     /// <param name="key">
-    /// Returns the key of the lock that guards what the request changes. Null: the lock that the request names. Then a
-    /// caller that holds a wrong lock is not noticed.
+    /// Returns the key of the lock that the request must hold. If null, any lock that the request names is accepted, so
+    /// a caller that holds the wrong lock goes undetected.
     /// </param>
     /// <remarks>
-    /// <para>These requests are refused, with a problem that says what to do: without a fence, with that of
-    /// another lock, or of one that is not exclusive (428), with a fence that cannot be read (400), and of a former
-    /// owner (412). Without a quorum the answer is 503. GET, HEAD, OPTIONS and TRACE need no fence.</para>
-    /// <para>The lock can be lost between the check and the write. So also pass the token to your database. If the
-    /// endpoint throws a <see cref="StaleTokenException"/>, the answer is 412 too.</para>
+    /// <para>The request identifies its lock in the <see cref="LockFence.HeaderName"/> header, which
+    /// <c>client.PostAsync(uri, content, held)</c> adds. Each check reads the owner from the quorum, so all instances
+    /// of the service agree. GET, HEAD, OPTIONS and TRACE are exempt.</para>
+    /// <para>A rejected request gets problem details with status 412 if the caller is not the owner, 400 for a
+    /// malformed header, or 503 without a quorum. The status is 428 for a missing fence, another lock's fence, or a
+    /// lock that is not exclusive. In a running system, update the callers before the service.</para>
+    /// <para>The lock can be lost between the check and the write, so also pass the fencing token to your database. A
+    /// <see cref="StaleTokenException"/> from the endpoint results in status 412 too.</para>
     /// </remarks>
     public static TBuilder RequireFence<TBuilder>(this TBuilder builder, Func<HttpContext, LockKey>? key = null)
         where TBuilder : IEndpointConventionBuilder =>
         RequireFence(builder, (context, fence) => CheckAsync(context, fence, key?.Invoke(context)));
 
     /// <summary>
-    /// Lets an endpoint accept writes only with a fence, and checks the fence in your own way. For services that belong
-    /// to no cluster. The answers are those of
-    /// <see cref="RequireFence{TBuilder}(TBuilder, Func{HttpContext, LockKey})"/>.
+    /// Requires a fence for writes to an endpoint, and validates it with a custom check. Use this overload in a service
+    /// that is not a node of the cluster.
     /// </summary>
     /// <typeparam name="TBuilder">The type of the builder.</typeparam>
     /// <param name="builder">An endpoint, a group of endpoints, or all controllers.</param>
     /// <param name="check">
-    /// Throws a <see cref="StaleTokenException"/> if the fence is that of a former owner. It may do nothing if the
+    /// Throws a <see cref="StaleTokenException"/> if the fence belongs to a former owner. It may do nothing if the
     /// endpoint passes the token to a database that checks it.
     /// </param>
+    /// <remarks>
+    /// The status codes are the same as for <see cref="RequireFence{TBuilder}(TBuilder, Func{HttpContext, LockKey})"/>.
+    /// </remarks>
     public static TBuilder RequireFence<TBuilder>(this TBuilder builder, Func<HttpContext, LockFence, Task> check)
         where TBuilder : IEndpointConventionBuilder
     {

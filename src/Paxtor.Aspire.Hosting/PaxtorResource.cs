@@ -6,7 +6,7 @@ public sealed class PaxtorResource : Resource, IResourceWithConnectionString
     internal PaxtorResource(string name, ReferenceExpression connectionString)
         : base(name) => ConnectionStringExpression = connectionString;
 
-    /// <summary>The settings that <c>builder.AddPaxtor()</c> reads in a project.</summary>
+    /// <summary>The connection string that <c>builder.AddPaxtor()</c> reads in a referencing project.</summary>
     public ReferenceExpression ConnectionStringExpression { get; }
 
     /// <summary>The number of voters.</summary>

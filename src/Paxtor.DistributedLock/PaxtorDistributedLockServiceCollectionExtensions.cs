@@ -8,10 +8,10 @@ namespace Microsoft.Extensions.DependencyInjection;
 public static class PaxtorDistributedLockServiceCollectionExtensions
 {
     /// <summary>
-    /// Lets <see cref="IDistributedLockProvider"/> and the other providers of DistributedLock be injected. Their locks
-    /// are those of the node that <c>builder.AddPaxtor()</c> adds.
+    /// Registers <see cref="IDistributedLockProvider"/> and the other DistributedLock providers, backed by the node
+    /// that <c>builder.AddPaxtor()</c> adds.
     /// </summary>
-    /// <param name="services">The services.</param>
+    /// <param name="services">The service collection.</param>
     public static IServiceCollection AddPaxtorDistributedLock(this IServiceCollection services)
     {
         ArgumentNullException.ThrowIfNull(services);

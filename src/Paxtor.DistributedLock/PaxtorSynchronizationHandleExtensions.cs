@@ -2,18 +2,22 @@ using Medallion.Threading;
 
 namespace Paxtor.DistributedLock;
 
-/// <summary>Gives code that has a handle of DistributedLock what only Paxtor has, such as the fencing token.</summary>
+/// <summary>
+/// Extension methods that expose Paxtor features, such as the fencing token, on a DistributedLock handle.
+/// </summary>
 public static class PaxtorSynchronizationHandleExtensions
 {
     /// <summary>
-    /// Returns Paxtor's handle of a lock, for its <see cref="LockHandle.Token"/>. It is valid as long as this
-    /// handle. Dispose only this one.
+    /// Returns the underlying <see cref="LockHandle"/>, for example to read its <see cref="LockHandle.Token"/>.
     /// </summary>
-    /// <param name="handle">A handle of a lock that <see cref="PaxtorSynchronizationProvider"/> has made.</param>
+    /// <param name="handle">The handle of a lock created by <see cref="PaxtorSynchronizationProvider"/>.</param>
     /// <exception cref="ArgumentException">
-    /// The handle is of another kind. That of several locks at once has no token.
+    /// The handle belongs to another provider, or combines several locks and so has no fencing token.
     /// </exception>
     /// <exception cref="ObjectDisposedException">The handle is disposed.</exception>
+    /// <remarks>
+    /// The result is valid for as long as <paramref name="handle"/> is. Dispose that handle, not the result.
+    /// </remarks>
     public static LockHandle GetLockHandle(this IDistributedSynchronizationHandle handle)
     {
         ArgumentNullException.ThrowIfNull(handle);

@@ -7,14 +7,14 @@ using Microsoft.EntityFrameworkCore.Update;
 
 namespace Paxtor.EntityFrameworkCore;
 
-/// <summary>Refuses writes by an owner of a lock that has been replaced.</summary>
+/// <summary>Extension methods that reject Entity Framework Core saves from a former lock owner.</summary>
 /// <remarks>
-/// Entities with <see cref="HasFence{T}"/> have a column with the token of the lock under which they were written last.
+/// An entity configured with <see cref="HasFence{T}"/> stores the fencing token of its last write in a column.
 /// </remarks>
 public static class FenceExtensions
 {
     /// <summary>
-    /// Makes the context check the fences of its entities. Call it beside <c>UseNpgsql</c> or the like.
+    /// Enables fencing token checks for the context. Call it next to the provider method, such as <c>UseNpgsql</c>.
     /// </summary>
     /// <param name="options">The options of the context.</param>
     /// <returns>The same options.</returns>
@@ -34,7 +34,7 @@ public static class FenceExtensions
     }
 
     /// <inheritdoc cref="UseFences(DbContextOptionsBuilder)"/>
-    /// <typeparam name="T">The class of the context.</typeparam>
+    /// <typeparam name="T">The context type.</typeparam>
     public static DbContextOptionsBuilder<T> UseFences<T>(this DbContextOptionsBuilder<T> options)
         where T : DbContext
     {
@@ -43,15 +43,15 @@ public static class FenceExtensions
     }
 
     /// <summary>
-    /// Adds a column with the token of the lock that guards the entity. The next migration contains it. All writes of
-    /// one entity must use the same lock, since tokens of different locks cannot be compared.
+    /// Adds a fencing token column to the entity; the next migration creates it. Always write an entity under the same
+    /// lock, because tokens of different locks are not comparable.
     /// </summary>
-    /// <param name="entity">The entity. What it owns is guarded with it.</param>
+    /// <param name="entity">The entity builder. Owned entities are guarded with their owner.</param>
     /// <param name="property">
-    /// The name of the property. It must be a <see cref="long"/>. If the class has none of this name, it is a shadow
-    /// property.
+    /// The name of the <see cref="long"/> property that stores the token. If the class has no such property, a shadow
+    /// property is created.
     /// </param>
-    /// <typeparam name="T">The class of the entity.</typeparam>
+    /// <typeparam name="T">The entity type.</typeparam>
     /// <returns>The same builder.</returns>
     /// <remarks>
     /// <para>The column guards nothing without <c>UseFences</c>. It is a concurrency token, so load the entity under
@@ -81,14 +81,14 @@ public static class FenceExtensions
     /// <summary>Saves all changes under a lock.</summary>
     /// <param name="context">The context.</param>
     /// <param name="held">The lock that guards the entities. It must be exclusive.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>The number of rows that were written.</returns>
     /// <exception cref="StaleTokenException">
-    /// Another owner of the lock has written an entity since. Nothing was saved.
+    /// A later lock owner has written one of the entities. Nothing was saved.
     /// </exception>
-    /// <exception cref="LockLostException">The lock is not held any more. Nothing was saved.</exception>
+    /// <exception cref="LockLostException">The lock is no longer held. Nothing was saved.</exception>
     /// <exception cref="DbUpdateConcurrencyException">
-    /// An entity has changed since this context read it, but under no later lock. Nothing was saved.
+    /// An entity was changed after this context read it, but not by a later lock owner. Nothing was saved.
     /// </exception>
     public static async Task<int> SaveChangesAsync(
         this DbContext context,
@@ -107,16 +107,16 @@ public static class FenceExtensions
             return context.SaveChanges();
     }
 
-    /// <summary>Saves all changes with a fencing token, such as that of a named process or a singleton.</summary>
+    /// <summary>Saves all changes with a fencing token, such as that of a virtual actor or singleton.</summary>
     /// <param name="context">The context.</param>
     /// <param name="token">The fencing token.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>The number of rows that were written.</returns>
     /// <exception cref="StaleTokenException">
-    /// An entity was written with a greater token since. Nothing was saved.
+    /// An entity has been written with a greater token. Nothing was saved.
     /// </exception>
     /// <exception cref="DbUpdateConcurrencyException">
-    /// An entity has changed since this context read it, but with no greater token. Nothing was saved.
+    /// An entity has changed since this context read it, but not with a greater token. Nothing was saved.
     /// </exception>
     public static async Task<int> SaveChangesAsync(
         this DbContext context,
@@ -129,14 +129,12 @@ public static class FenceExtensions
     }
 
     /// <summary>
-    /// Uses a lock for all that the context saves, until the result is disposed. For code that calls <c>SaveChanges</c>
-    /// itself, such as a repository.
+    /// Guards every save of the context with a lock until the returned scope is disposed. Use it when other code, such
+    /// as a repository, calls <c>SaveChanges</c>.
     /// </summary>
     /// <param name="context">The context.</param>
     /// <param name="held">The lock that guards the entities. It must be exclusive.</param>
-    /// <returns>
-    /// Dispose it when the lock no longer guards what the context saves. A return to the pool ends it too.
-    /// </returns>
+    /// <returns>The scope, which applies until it is disposed or the context is returned to its pool.</returns>
     /// <exception cref="InvalidOperationException">
     /// The context was set up without <c>UseFences</c>, or no entity has a fence.
     /// </exception>
@@ -154,14 +152,12 @@ public static class FenceExtensions
     }
 
     /// <summary>
-    /// Uses a fencing token for all that the context saves, until the result is disposed. For the token of a named
-    /// process, a singleton, or an owner on another machine.
+    /// Guards every save of the context with a fencing token until the returned scope is disposed. Use it with the
+    /// token of a virtual actor, a singleton or a remote owner.
     /// </summary>
     /// <param name="context">The context.</param>
     /// <param name="token">The fencing token.</param>
-    /// <returns>
-    /// Dispose it when the lock no longer guards what the context saves. A return to the pool ends it too.
-    /// </returns>
+    /// <returns>The scope, which applies until it is disposed or the context is returned to its pool.</returns>
     /// <exception cref="InvalidOperationException">
     /// The context was set up without <c>UseFences</c>, or no entity has a fence.
     /// </exception>

@@ -3,16 +3,14 @@ using Paxtor.Node;
 
 namespace Paxtor.Etcd;
 
-/// <summary>
-/// The settings of the etcd engine: the section <c>Paxtor:Etcd</c> of an application's configuration.
-/// </summary>
+/// <summary>Options for the etcd engine, read from the configuration section <c>Paxtor:Etcd</c>.</summary>
 /// <remarks>
 /// The clock of etcd's leader decides when sessions expire. etcd grants no lease shorter than about 1.5 of its election
 /// timeouts, and lengthens a shorter <see cref="PaxtorOptions.SessionTimeToLive"/> to that.
 /// </remarks>
 public sealed class EtcdOptions
 {
-    /// <summary>The name of the section in an application's configuration: <c>Paxtor:Etcd</c>.</summary>
+    /// <summary>The name of the configuration section, <c>Paxtor:Etcd</c>.</summary>
     public const string SectionName = "Paxtor:Etcd";
 
     /// <summary>
@@ -20,11 +18,14 @@ public sealed class EtcdOptions
     /// separated by commas. Required.
     /// </summary>
     /// <remarks>
-    /// <para>List the members themselves: a load balancer or etcd's <c>grpc-proxy</c> may repeat requests. The client
-    /// follows no redirects and uses no HTTP proxy.</para>
+    /// <para>List the voting members directly, at most 32, because a load balancer may repeat requests. The node does
+    /// not use learners, and rejects etcd's <c>grpc-proxy</c>. The client follows no redirects and uses no HTTP
+    /// proxy.</para>
     /// <para>At startup the node waits for all endpoints, to check that they belong to one cluster, so an unresponsive
     /// one delays it by up to 1.4 s. It then sends its requests to etcd's leader, and tries the other members when the
     /// leader fails or takes longer than 400 ms.</para>
+    /// <para>The node keeps one connection per member, or up to eight if the member limits concurrent streams. Each has
+    /// two dedicated threads.</para>
     /// </remarks>
     public IList<string> Endpoints { get; } = [];
 
@@ -35,26 +36,30 @@ public sealed class EtcdOptions
     internal IReadOnlyList<string> Ignored { get; set; } = [];
 
     /// <summary>
-    /// Whether endpoints beyond this machine may begin with <c>http://</c>. Then keys and the user's password travel
-    /// unencrypted. Default false.
+    /// Whether to allow <c>http://</c> endpoints on other machines, which sends keys and the password unencrypted. The
+    /// default is false.
     /// </summary>
     public bool AllowPlainHttp { get; set; }
 
     /// <summary>
-    /// The beginning of every key, so that several applications can share one etcd. It must be the same on all nodes,
-    /// and no prefix may be the beginning of another one. Default: <see cref="PaxtorOptions.Cluster"/> and a slash.
+    /// The prefix of every key, which lets several applications share one etcd. The default is
+    /// <see cref="PaxtorOptions.Cluster"/> followed by a slash.
     /// </summary>
+    /// <remarks>Use the same value on all nodes. No prefix may be the start of another.</remarks>
     public string? Prefix { get; set; }
 
     /// <summary>
-    /// Whether blanks, quotes and invisible characters around <see cref="Prefix"/> are part of it. Default false: such
-    /// a prefix is refused, because the node would share no locks with nodes that have the plain one.
+    /// Whether to accept a <see cref="Prefix"/> with surrounding spaces, quotes or invisible characters. The default is
+    /// false.
     /// </summary>
+    /// <remarks>
+    /// Such a prefix is otherwise rejected, because the node would share no locks with nodes that use the plain one.
+    /// </remarks>
     public bool ExactPrefix { get; set; }
 
     /// <summary>
-    /// The user, if etcd's authentication is on. It needs permission to read and write the keys of <see
-    /// cref="Prefix"/>. Default none.
+    /// The etcd user, which needs read and write permission on <see cref="Prefix"/>. The default is null, for an etcd
+    /// without authentication.
     /// </summary>
     /// <remarks>
     /// Give no other user write permission for the prefix, since a writer there can break every lock. Leases have no
@@ -62,28 +67,33 @@ public sealed class EtcdOptions
     /// </remarks>
     public string? UserName { get; set; }
 
-    /// <summary>The user's password. Default none.</summary>
+    /// <summary>The user's password. The default is null.</summary>
+    /// <remarks>Only a final line break is trimmed.</remarks>
     public string? Password { get; set; }
 
-    /// <summary>A file with the user's password, instead of <see cref="Password"/>. Default none.</summary>
+    /// <summary>A file with the user's password, instead of <see cref="Password"/>. The default is null.</summary>
     public string? PasswordFile { get; set; }
 
     /// <summary>
-    /// A PEM file with the authorities that sign the members' certificates. Default: those that the machine trusts.
+    /// A PEM file with the root or intermediate CAs of the members' certificates. By default, the system's CAs are
+    /// trusted.
     /// </summary>
     public string? AuthorityFile { get; set; }
 
-    /// <summary>A PEM file with the client certificate of this node. Default none.</summary>
+    /// <summary>
+    /// A PEM file with this node's client certificate, followed by its intermediate CAs. The default is null.
+    /// </summary>
     public string? CertificateFile { get; set; }
 
     /// <summary>
-    /// A PEM file with the private key of the certificate. Default: <see cref="CertificateFile"/> holds it.
+    /// A PEM file with the client certificate's private key. By default, the key is read from
+    /// <see cref="CertificateFile"/>.
     /// </summary>
     public string? CertificateKeyFile { get; set; }
 
     /// <summary>
-    /// The limits of keys, values, requests and responses. Default: those of etcd. Lower them if the members have lower
-    /// ones.
+    /// The limits on keys, values, requests and responses. The defaults suit etcd's own; lower them if the members have
+    /// lower limits.
     /// </summary>
     public StoreLimits Limits { get; set; } = new();
 }

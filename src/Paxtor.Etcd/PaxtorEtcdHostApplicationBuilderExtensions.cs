@@ -5,7 +5,7 @@ using Paxtor.Hosting;
 
 namespace Microsoft.Extensions.Hosting;
 
-/// <summary>Makes etcd the engine of the Paxtor nodes of an application.</summary>
+/// <summary>Extension methods that select etcd as the engine of an application's nodes.</summary>
 public static class PaxtorEtcdHostApplicationBuilderExtensions
 {
     /// <summary>
@@ -18,8 +18,8 @@ public static class PaxtorEtcdHostApplicationBuilderExtensions
     /// <c>Paxtor:name:Etcd</c>.</param>
     /// <returns>The same builder.</returns>
     /// <remarks>
-    /// <see cref="EtcdOptions"/> describes the settings. They are checked when the host starts. A node that has a
-    /// connection string uses the engine which that selects.
+    /// <see cref="EtcdOptions"/> describes the settings. They are checked when the host starts. If the node has a
+    /// connection string, that selects the engine instead.
     /// </remarks>
     public static TBuilder UsePaxtorEtcd<TBuilder>(this TBuilder builder, string? name = null)
         where TBuilder : IHostApplicationBuilder

@@ -3,13 +3,13 @@ using Paxtor.Node;
 
 namespace Paxtor.Etcd;
 
-/// <summary>Chooses etcd as the engine of a node.</summary>
+/// <summary>Extension methods that select etcd as the engine of a node.</summary>
 public static class UseEtcdExtensions
 {
     /// <summary>Uses an etcd cluster instead of the embedded quorum. All nodes must use the same engine.</summary>
-    /// <param name="options">The node's settings.</param>
+    /// <param name="options">The node's options.</param>
     /// <param name="endpoints">The client URLs of etcd's members, such as <c>https://10.0.0.1:2379</c>.</param>
-    /// <returns>The same settings.</returns>
+    /// <returns>The same options.</returns>
     public static PaxtorOptions UseEtcd(this PaxtorOptions options, params string[] endpoints)
     {
         ArgumentNullException.ThrowIfNull(endpoints);
@@ -20,9 +20,9 @@ public static class UseEtcdExtensions
     }
 
     /// <summary>Uses an etcd cluster instead of the embedded quorum. All nodes must use the same engine.</summary>
-    /// <param name="options">The node's settings.</param>
-    /// <param name="etcd">The settings of the engine. They are read when the node starts.</param>
-    /// <returns>The same settings.</returns>
+    /// <param name="options">The node's options.</param>
+    /// <param name="etcd">The engine's options, which are read when the node starts.</param>
+    /// <returns>The same options.</returns>
     public static PaxtorOptions UseEtcd(this PaxtorOptions options, EtcdOptions etcd)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -32,15 +32,16 @@ public static class UseEtcdExtensions
     }
 
     /// <summary>
-    /// Uses an etcd cluster instead of the embedded quorum, with the settings of a section of the configuration. All
-    /// nodes must use the same engine.
+    /// Uses an etcd cluster instead of the embedded quorum, with settings from a configuration section. All nodes must
+    /// use the same engine.
     /// </summary>
-    /// <param name="options">The node's settings.</param>
+    /// <param name="options">The node's options.</param>
     /// <param name="section">
-    /// The section, such as <c>builder.Configuration.GetSection("Paxtor:Etcd")</c>. It holds the properties of <see
-    /// cref="EtcdOptions"/>; the endpoints are a list, or one text with commas. It is checked when the node starts.
+    /// The section, such as <c>builder.Configuration.GetSection("Paxtor:Etcd")</c>. It holds the properties of
+    /// <see cref="EtcdOptions"/>; the endpoints are a list, or a comma-separated string. It is checked when the node
+    /// starts.
     /// </param>
-    /// <returns>The same settings.</returns>
+    /// <returns>The same options.</returns>
     public static PaxtorOptions UseEtcd(this PaxtorOptions options, IConfigurationSection section)
     {
         ArgumentNullException.ThrowIfNull(options);

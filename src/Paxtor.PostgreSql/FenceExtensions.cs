@@ -3,35 +3,39 @@ using Npgsql;
 
 namespace Paxtor.PostgreSql;
 
-/// <summary>Refuses writes to PostgreSQL by an owner of a lock that has been replaced.</summary>
+/// <summary>Extension methods that reject PostgreSQL writes from a former lock owner.</summary>
 public static class FenceExtensions
 {
     /// <summary>
-    /// Guards all that a transaction reads and writes after this call. Until the transaction ends, no other owner of
-    /// the lock passes this call. Once another owner has passed it, every owner before that one is refused.
+    /// Guards all subsequent reads and writes of a transaction with a lock's fencing token. Call it first in each
+    /// transaction, before any read.
     /// </summary>
     /// <param name="transaction">
-    /// The transaction of Npgsql. With Entity Framework Core, it is <c>transaction.GetDbTransaction()</c>.
+    /// The Npgsql transaction. With Entity Framework Core, it is <c>transaction.GetDbTransaction()</c>.
     /// </param>
     /// <param name="held">The lock that guards the data. It must be exclusive.</param>
     /// <param name="table">
-    /// The name of the table that has the tokens, with its schema if necessary. Use a table for one cluster only.
+    /// The table that stores the tokens, optionally schema-qualified. The default is <c>paxtor_fences</c>. Do not share
+    /// it between clusters.
     /// </param>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <remarks>
-    /// <para>The first call creates the table, if the user may do that.</para>
-    /// <para>The table is created in the caller's transaction, and other callers wait until that completes, so prefer
-    /// to create it in a migration. An unqualified name is resolved by <c>search_path</c>, which must lead all users to
-    /// the same table.</para>
+    /// <para>The next owner's guard waits for this transaction, and from then on all earlier owners are rejected. Set
+    /// <c>idle_in_transaction_session_timeout</c>, or a paused owner blocks the next one. Under <c>REPEATABLE READ</c>
+    /// or <c>SERIALIZABLE</c>, the next owner may have to retry on error 40001.</para>
+    /// <para>If the user has the privilege, the first call creates the table in the caller's transaction. Other callers
+    /// wait until that completes, so prefer to create it in a migration. An unqualified name is resolved by
+    /// <c>search_path</c>, which must lead all users to the same table. You can delete rows whose <c>used</c> is older
+    /// than any possible pause.</para>
     /// <para>The commit is up to the caller. If it is cancelled while it waits for a synchronous replica, PostgreSQL
     /// reports success with only a warning (<c>NpgsqlConnection.Notice</c>), and a failover can undo the transaction
     /// together with its token.</para>
     /// </remarks>
     /// <exception cref="StaleTokenException">
-    /// Another owner has got the lock since. The transaction can only be rolled back.
+    /// A later owner has acquired the lock. The transaction can only be rolled back.
     /// </exception>
-    /// <exception cref="LockLostException">The lock is not held any more. Nothing was sent.</exception>
-    /// <exception cref="InvalidOperationException">There is no table, and the user cannot create it.</exception>
+    /// <exception cref="LockLostException">The lock is no longer held. Nothing was sent.</exception>
+    /// <exception cref="InvalidOperationException">The table does not exist, and the user cannot create it.</exception>
     /// <exception cref="ArgumentException">
     /// A key does not fit the table's index, which takes 2,692 bytes of text unless they compress, or the database's
     /// encoding. The transaction can only be rolled back.
@@ -47,23 +51,23 @@ public static class FenceExtensions
         return GuardAsync(transaction, held.Keys, held.Token, table, cancellationToken);
     }
 
-    /// <summary>
-    /// Guards a transaction as <see cref="GuardAsync(DbTransaction, LockHandle, string, CancellationToken)"/> does, for
-    /// an owner on another machine that has sent its fence. Also for a named process or a singleton:
-    /// <c>new LockFence(tenure.Key, tenure.Token)</c>.
-    /// </summary>
-    /// <param name="transaction">The transaction of Npgsql.</param>
-    /// <param name="fence">The key and the token of the owner.</param>
-    /// <param name="table">The name of the table that has the tokens.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
+    /// <summary>Guards a transaction with the fence of a remote owner, a virtual actor or a singleton.</summary>
+    /// <param name="transaction">The Npgsql transaction.</param>
+    /// <param name="fence">The owner's key and fencing token.</param>
+    /// <param name="table">The table that stores the tokens. The default is <c>paxtor_fences</c>.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="StaleTokenException">
-    /// Another owner has got the lock since. The transaction can only be rolled back.
+    /// A later owner has acquired the lock. The transaction can only be rolled back.
     /// </exception>
-    /// <exception cref="InvalidOperationException">There is no table, and the user cannot create it.</exception>
+    /// <exception cref="InvalidOperationException">The table does not exist, and the user cannot create it.</exception>
     /// <exception cref="ArgumentException">
     /// A key does not fit the table's index, which takes 2,692 bytes of text unless they compress, or the database's
     /// encoding. The transaction can only be rolled back.
     /// </exception>
+    /// <remarks>
+    /// For an actor or singleton, pass <c>new LockFence(tenure.Key, tenure.Token)</c>. For details, see
+    /// <see cref="GuardAsync(DbTransaction, LockHandle, string, CancellationToken)"/>.
+    /// </remarks>
     public static Task GuardAsync(
         this DbTransaction transaction,
         LockFence fence,
@@ -121,16 +125,17 @@ public static class FenceExtensions
     }
 
     /// <summary>
-    /// Runs a statement that is conditional on a column with the token, such as <c>UPDATE invoices SET sent = true,
-    /// token = @token WHERE number = 7 AND token &lt;= @token</c>. Sets the parameter <c>@token</c>.
+    /// Sets the <c>@token</c> parameter and executes a statement that is conditional on it, such as
+    /// <c>UPDATE invoices SET sent = true, token = @token WHERE number = 7 AND token &lt;= @token</c>.
     /// </summary>
-    /// <param name="command">The statement. It must be the command of a connection, not of a data source.</param>
+    /// <param name="command">The command. It must be created from a connection, not a data source.</param>
     /// <param name="held">The lock that guards the rows. It must be exclusive.</param>
-    /// <param name="cancellationToken">Ends the call.</param>
-    /// <returns>The row count, as Npgsql reports it. A row that does not exist is no refusal.</returns>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <returns>The number of rows affected, as Npgsql reports it. A missing row causes no exception.</returns>
     /// <remarks>
-    /// <para>A trial shows whether the token is refused: the statement runs with the greatest token and is rolled back.
-    /// An UPDATE or DELETE by key, as in the example, needs the trial only if it has changed no row.</para>
+    /// <para>A trial run distinguishes a stale token from a missing row: the statement runs with the greatest token and
+    /// is rolled back. An UPDATE or DELETE by key, as in the example, needs the trial only if it has changed no
+    /// row.</para>
     /// <para>That shortcut is chosen by the form of the condition, <c>column = value AND …</c>, so the columns must be
     /// a unique key. If they match several rows, those with a greater token are skipped and the others are written,
     /// without an exception.</para>
@@ -144,8 +149,8 @@ public static class FenceExtensions
     /// <para>After a commit that was cancelled while it waited for a synchronous replica, the write is on the primary,
     /// but a failover can undo it.</para>
     /// </remarks>
-    /// <exception cref="StaleTokenException">Another owner of the lock has changed the rows since.</exception>
-    /// <exception cref="LockLostException">The lock is not held any more. Nothing was sent.</exception>
+    /// <exception cref="StaleTokenException">A later lock owner has written the rows.</exception>
+    /// <exception cref="LockLostException">The lock is no longer held. Nothing was sent.</exception>
     /// <exception cref="ArgumentException">
     /// The statement does not use <c>@token</c> as a parameter, or has transaction control other than an enclosing
     /// <c>BEGIN</c> and <c>COMMIT</c>.

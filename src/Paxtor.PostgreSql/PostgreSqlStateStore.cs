@@ -4,16 +4,15 @@ using Npgsql;
 
 namespace Paxtor.PostgreSql;
 
-/// <summary>
-/// Keeps the states of named processes in a table of PostgreSQL. Set it where the class is declared:
-/// <c>AddProcess&lt;Cart&gt;(o =&gt; o.StateStore = new PostgreSqlStateStore(connectionString))</c>. Thread-safe.
-/// </summary>
+/// <summary>Stores the durable states of virtual actors in a PostgreSQL table. Thread-safe.</summary>
 /// <remarks>
-/// <para>The first use creates the table, if the user may do that.</para>
-/// <para>A save waits for the synchronous replicas. Without them, a failover of the database undoes the last
-/// saves.</para>
-/// <para>The text of a name must fit the table's index: 2,692 bytes, or more if they compress. Otherwise
-/// <see cref="OpenAsync"/> throws a <see cref="StateStoreException"/>, and the process does not start.</para>
+/// <para>Set it when you register the actor class:
+/// <c>AddProcess&lt;Cart&gt;(o =&gt; o.StateStore = new PostgreSqlStateStore(connectionString))</c>. The first use
+/// creates the table, if the user has the privilege. Never delete its rows, since they also fence late saves.</para>
+/// <para>A save waits for synchronous replicas. Without one, a database failover can lose acknowledged saves. With
+/// several hosts in the connection string, add <c>Target Session Attributes=primary</c>.</para>
+/// <para>The text of an actor's class and key must fit the table's index: 2,692 bytes, or more if it compresses.
+/// Otherwise <see cref="OpenAsync"/> throws <see cref="StateStoreException"/>, and the activation fails.</para>
 /// </remarks>
 public sealed class PostgreSqlStateStore : IStateStore, IDisposable
 {
@@ -34,7 +33,7 @@ public sealed class PostgreSqlStateStore : IStateStore, IDisposable
     private readonly Lock gate = new();
     private Task<string>? id;
 
-    /// <summary>Uses a data source. The application disposes it.</summary>
+    /// <summary>Creates a store that uses a data source, which the caller remains responsible for disposing.</summary>
     /// <param name="dataSource">The data source.</param>
     public PostgreSqlStateStore(NpgsqlDataSource dataSource)
     {
@@ -43,17 +42,17 @@ public sealed class PostgreSqlStateStore : IStateStore, IDisposable
         EnsureCreatedFilter.Install();
     }
 
-    /// <summary>Makes its connections from a connection string.</summary>
+    /// <summary>Creates a store that opens its own connections.</summary>
     /// <param name="connectionString">
-    /// The settings of Npgsql, such as <c>Host=db.example;Database=shop;Username=shop;Password=…</c>.
+    /// An Npgsql connection string, such as <c>Host=db.example;Database=shop;Username=shop;Password=…</c>.
     /// </param>
     public PostgreSqlStateStore(string connectionString)
         : this(NpgsqlDataSource.Create(connectionString)) => ownsDataSource = true;
 
     /// <summary>
-    /// The name of the table, with its schema if necessary: <c>shop.carts</c>. Default <c>paxtor_state</c>. Use a table
-    /// for one cluster only.
+    /// The table name, optionally schema-qualified, such as <c>shop.carts</c>. The default is <c>paxtor_state</c>.
     /// </summary>
+    /// <remarks>Do not share a table between clusters.</remarks>
     public string Table
     {
         get => sql.Table;
@@ -118,7 +117,7 @@ public sealed class PostgreSqlStateStore : IStateStore, IDisposable
         return [.. names!.Select(LockKey.Parse)];
     }
 
-    /// <summary>Closes the connections, if they are its own.</summary>
+    /// <summary>Closes the store's connections, unless it was created with a data source.</summary>
     public void Dispose()
     {
         if (ownsDataSource)

@@ -8,30 +8,33 @@ using Paxtor.Node;
 
 namespace Microsoft.AspNetCore.Builder;
 
-/// <summary>Adds the dashboard to an application.</summary>
+/// <summary>Extension methods that add the Paxtor dashboard to an application.</summary>
 public static class PaxtorDashboardEndpointExtensions
 {
     /// <summary>
-    /// Maps the dashboard: a live page that shows the cluster of this application's node, and lets an operator act.
+    /// Maps the dashboard, a live page for monitoring and operating the cluster of this application's node.
     /// </summary>
     /// <remarks>
     /// <para>Users sign in as in the rest of the application. Each action is recorded in the audit log and the events,
     /// under the user's <c>Identity.Name</c>, before it runs. Events are kept in the voters' memory, so they predate
-    /// the page and are lost only if all voters stop.</para>
+    /// the page and are lost only if all voters stop. With PostgreSQL or etcd, the page shows only the events since
+    /// this node started.</para>
     /// <para>All open pages share one reader of the cluster. While a page is visible, the application holds the keys of
     /// all locks and actors in memory. If they change too fast to follow, the lists are reread at intervals, and the
     /// page says so.</para>
     /// <para>The page works under any path prefix. A proxy must not buffer or compress its server-sent events, whose
     /// response has the header <c>X-Accel-Buffering: no</c> for nginx.</para>
+    /// <para>The page shows the last 300 events, and charts of the last five minutes in steps of 5 s. With PostgreSQL
+    /// or etcd, it connects to at most 100 nodes for the charts.</para>
     /// </remarks>
     /// <param name="endpoints">The application.</param>
     /// <param name="pattern">The path of the page.</param>
-    /// <param name="configure">Changes the settings: above all, who may do what.</param>
+    /// <param name="configure">Configures the options, such as the role of each user.</param>
     /// <returns>
-    /// The endpoints of the dashboard, for <c>RequireAuthorization()</c>. Outside of the environment Development, the
-    /// page is refused without it, unless <see cref="PaxtorDashboardOptions.RoleOf"/> is set.
+    /// The dashboard's endpoints, for <c>RequireAuthorization()</c>. Outside the Development environment, all access is
+    /// denied unless you call that method or set <see cref="PaxtorDashboardOptions.RoleOf"/>.
     /// </returns>
-    /// <exception cref="InvalidOperationException">The application has no node.</exception>
+    /// <exception cref="InvalidOperationException">No node is registered for the cluster.</exception>
     public static IEndpointConventionBuilder MapPaxtorDashboard(
         this IEndpointRouteBuilder endpoints,
         string pattern = "/paxtor",

@@ -2,45 +2,45 @@ using Microsoft.AspNetCore.Http;
 
 namespace Paxtor;
 
-/// <summary>The settings of the dashboard.</summary>
+/// <summary>Options for the Paxtor dashboard.</summary>
 public sealed class PaxtorDashboardOptions
 {
     /// <summary>
-    /// Returns what the user of a request may do; null or an undefined value, such as 0, denies all access. The
-    /// dashboard never allows more than the credential of its node does.
+    /// A function that returns the role of a request's user. Null or an undefined result, such as 0, denies all access.
     /// </summary>
     /// <remarks>
-    /// Without this function, everyone whom the application has authorized may look, and act only in the environment
-    /// Development. There, a browser on this machine needs no authorization.
-    /// If the function is set, it decides for every request, in Development too.
+    /// <para>If set, it decides every request, also in Development. No user exceeds the role of the node's
+    /// credential.</para>
+    /// <para>By default, users whom the application has authorized are viewers. In the Development environment, a
+    /// browser on the same machine has full access without authorization, so never put that environment behind a
+    /// proxy.</para>
     /// </remarks>
     public Func<HttpContext, DashboardRole?>? RoleOf { get; set; }
 
     /// <summary>
-    /// Returns whether the user of a request may read the states and reminders of actors, which are application data.
-    /// It is asked only for users who have a role.
+    /// A function that returns whether a request's user may read actor states and reminders, which are application
+    /// data. It is called only for users who have a role.
     /// </summary>
     /// <remarks>
-    /// Without this function, no role includes that. Only in the environment Development, and without
-    /// <see cref="RoleOf"/>, a browser on this machine may read them.
+    /// <para>By default, no role grants this access. The exception is a browser on the same machine, in the Development
+    /// environment and without <see cref="RoleOf"/>.</para>
+    /// <para>The page shows up to 64 KiB of a state, or 1 KiB if it is binary, and the next 100 reminders.</para>
     /// </remarks>
     public Func<HttpContext, bool>? CanReadState { get; set; }
 
-    /// <summary>The name that was given to <c>AddPaxtor</c>. Empty for the default cluster.</summary>
+    /// <summary>The name passed to <c>AddPaxtor</c>. The default is empty, which selects the default cluster.</summary>
     public string Cluster { get; set; } = "";
 }
 
-/// <summary>
-/// What a user of the dashboard may do. The roles are those of nodes.
-/// </summary>
+/// <summary>Specifies what a dashboard user may do. The roles match those of node credentials.</summary>
 public enum DashboardRole
 {
-    /// <summary>May look.</summary>
+    /// <summary>Has read-only access.</summary>
     Viewer = 1,
 
-    /// <summary>May also end named processes, remove names, operate scheduled jobs and drain workers.</summary>
+    /// <summary>May also stop actors, remove permanent actors, control scheduled jobs and drain pool workers.</summary>
     Member = 2,
 
-    /// <summary>May also release locks, move names off a node and replace voters.</summary>
+    /// <summary>May also release locks, move actors off a node and replace voters.</summary>
     Operator = 3,
 }

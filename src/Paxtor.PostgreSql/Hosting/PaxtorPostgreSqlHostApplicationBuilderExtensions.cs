@@ -8,21 +8,22 @@ using Paxtor.PostgreSql;
 
 namespace Microsoft.Extensions.Hosting;
 
-/// <summary>Makes PostgreSQL the engine of the Paxtor nodes of an application.</summary>
+/// <summary>Extension methods that select PostgreSQL as the engine of an application's nodes.</summary>
 public static class PaxtorPostgreSqlHostApplicationBuilderExtensions
 {
     /// <summary>
-    /// Uses a PostgreSQL database instead of the embedded quorum: <c>builder.AddPaxtor().UsePaxtorPostgreSql()</c>. The
-    /// database is the one in <c>ConnectionStrings:paxtor</c> or <c>Paxtor:PostgreSql:ConnectionString</c>. If neither
-    /// is set, it is the application's only one: its registered <see cref="NpgsqlDataSource"/>, or its connection
-    /// string with <c>Host=</c> or a URL.
+    /// Uses a PostgreSQL database instead of the embedded quorum: <c>builder.AddPaxtor().UsePaxtorPostgreSql()</c>.
     /// </summary>
     /// <typeparam name="TBuilder">The type of the builder.</typeparam>
     /// <param name="builder">The builder.</param>
     /// <returns>The same builder.</returns>
     /// <remarks>
-    /// <see cref="PostgreSqlEngineOptions"/> describes the section <c>Paxtor:PostgreSql</c>, which applies to all
-    /// overloads. The host does not start if a setting is wrong, or if two name different databases or engines.
+    /// <para>The database comes from <c>ConnectionStrings:paxtor</c> or <c>Paxtor:PostgreSql:ConnectionString</c>. If
+    /// neither is set, the node uses the application's only database: its registered <see cref="NpgsqlDataSource"/>, or
+    /// its connection string with <c>Host=</c> or a URL. That fallback logs a warning outside Development, and fails if
+    /// there are several databases.</para>
+    /// <para><see cref="PostgreSqlEngineOptions"/> describes the section <c>Paxtor:PostgreSql</c>, which applies to all
+    /// overloads. Startup fails if a setting is invalid, or if two settings name different databases or engines.</para>
     /// </remarks>
     public static TBuilder UsePaxtorPostgreSql<TBuilder>(this TBuilder builder)
         where TBuilder : IHostApplicationBuilder => Use(builder, static _ => new Call(""));
@@ -31,7 +32,7 @@ public static class PaxtorPostgreSqlHostApplicationBuilderExtensions
     /// <typeparam name="TBuilder">The type of the builder.</typeparam>
     /// <param name="builder">The builder.</param>
     /// <param name="connectionString">
-    /// A connection string of Npgsql, a <c>postgres://</c> URL, or the name of an entry of <c>ConnectionStrings</c>. A
+    /// An Npgsql connection string, a <c>postgres://</c> URL, or the name of an entry of <c>ConnectionStrings</c>. A
     /// name that was also given to <c>AddPaxtor</c> selects that node, with <c>ConnectionStrings:name</c> and the
     /// section <c>Paxtor:name:PostgreSql</c>. If it is null or empty, the host does not start.
     /// </param>

@@ -2,41 +2,64 @@ using Npgsql;
 
 namespace Paxtor.PostgreSql;
 
-/// <summary>
-/// The settings of the PostgreSQL engine: the section <c>Paxtor:PostgreSql</c> of an application's configuration.
-/// </summary>
+/// <summary>Options for the PostgreSQL engine, read from the configuration section <c>Paxtor:PostgreSql</c>.</summary>
+/// <remarks>
+/// <para>Each node keeps three connections: for requests, for session renewals and polls, and for notifications.
+/// PgBouncer in transaction mode passes no notifications, so waiters then detect a release by polling, within
+/// 100 ms.</para>
+/// <para>If the server has no free connection for 10 s, the node fails its lock requests with
+/// <see cref="AccessDeniedException"/>, so that their callers return theirs. With a connection string, it calls
+/// <c>NpgsqlConnection.ClearAllPools</c> after 5 s, and fails the requests only on Linux, if its process still has
+/// connections to that port.</para>
+/// <para>Nodes vacuum the tables every 20,000 changes if their user owns them.</para>
+/// </remarks>
 public sealed class PostgreSqlEngineOptions
 {
-    /// <summary>The name of the section in an application's configuration: <c>Paxtor:PostgreSql</c>.</summary>
+    /// <summary>The name of the configuration section, <c>Paxtor:PostgreSql</c>.</summary>
     public const string SectionName = "Paxtor:PostgreSql";
 
     internal const string DefaultSchema = "paxtor";
 
     /// <summary>
-    /// The database, the same on all nodes: a connection string of Npgsql, a <c>postgres://</c> URL or, with a host,
-    /// the name of an entry of <c>ConnectionStrings</c>. Default: <c>ConnectionStrings:paxtor</c>.
+    /// An Npgsql connection string, a <c>postgres://</c> URL or, with a generic host, the name of a
+    /// <c>ConnectionStrings</c> entry. The default is <c>ConnectionStrings:paxtor</c>.
     /// </summary>
     /// <remarks>
-    /// The node opens its own connections, and ignores the keywords for pooling and multiplexing. Of several hosts it
-    /// uses the primary. If the configuration is reloaded, the next connection uses the new password.
+    /// <para>All nodes must use the same database. The node opens its own connections, and ignores the pooling and
+    /// multiplexing keywords. If several hosts are listed, it uses the primary; <c>Target Session Attributes</c> must
+    /// not ask for a standby. The limit is 16,384 characters.</para>
+    /// <para>After a configuration reload, the next connection uses the new password. A different host, database or
+    /// user takes effect only after a restart.</para>
     /// </remarks>
     public string? ConnectionString { get; set; }
 
     /// <summary>
-    /// A data source, instead of <see cref="ConnectionString"/>. The node opens its own connections with the same
-    /// login where it can, and does not dispose it. It must not use multiplexing. Can be set only in code.
+    /// A data source to use instead of <see cref="ConnectionString"/>. It can be set only in code, and the node does
+    /// not dispose it.
     /// </summary>
+    /// <remarks>
+    /// The node opens its own connections with the data source's password or token, TLS callbacks and role. It borrows
+    /// pooled ones instead, with a warning, if the server is full, if <c>VerifyCA</c> or <c>VerifyFull</c> has no
+    /// <c>Root Certificate</c> keyword, or if a password provider on Npgsql 8 is only asynchronous. The pool must
+    /// therefore allow three connections, without multiplexing.
+    /// </remarks>
     public NpgsqlDataSource? DataSource { get; set; }
 
     /// <summary>
-    /// The schema of Paxtor's tables, the same on all nodes: up to 63 letters, digits, <c>_</c> and <c>-</c>.
-    /// It is case-sensitive. Clusters with different names can share it. Default <c>paxtor</c>.
+    /// The schema of Paxtor's tables, which must be the same on all nodes. The default is <c>paxtor</c>.
     /// </summary>
+    /// <remarks>
+    /// The name is case-sensitive, has up to 63 letters, digits, <c>_</c> and <c>-</c>, and must not start with
+    /// <c>pg_</c>. Clusters with different names can share a schema.
+    /// </remarks>
     public string Schema { get; set; } = DefaultSchema;
 
     /// <summary>
-    /// A file with the password, instead of one in <see cref="ConnectionString"/>. It is read for each connection, and
-    /// other users must not be able to read it. Default none.
+    /// A file that contains the password, instead of <see cref="ConnectionString"/>. The default is null.
     /// </summary>
+    /// <remarks>
+    /// The file is read for each connection, and must not be readable by other users. Spaces on the password's line are
+    /// part of it.
+    /// </remarks>
     public string? PasswordFile { get; set; }
 }

@@ -2,14 +2,18 @@ using System.Text;
 
 namespace Paxtor.PostgreSql;
 
-/// <summary>The SQL that sets up the PostgreSQL engine, for a database whose user may not create tables.</summary>
+/// <summary>
+/// Provides the SQL that sets up the PostgreSQL engine when the application's user may not create tables.
+/// </summary>
 public static class PostgreSqlEngineScript
 {
     private const int MaxNameBytes = 63;
 
-    /// <summary>Returns the script, which an administrator runs in the database. It can be run again.</summary>
+    /// <summary>Returns the setup script for an administrator to run. The script is idempotent.</summary>
     /// <param name="schema">The schema; see <see cref="PostgreSqlEngineOptions.Schema"/>.</param>
-    /// <param name="user">The role that the nodes log in as, to grant it what they need. Default null: none.</param>
+    /// <param name="user">
+    /// The role that the nodes log in as, which is granted the privileges they need; null to grant none.
+    /// </param>
     /// <exception cref="ArgumentException">A name is not valid.</exception>
     public static string Create(string schema = PostgreSqlEngineOptions.DefaultSchema, string? user = null)
     {
