@@ -12,7 +12,7 @@ if (args is ["streams", ..])
 // Apart from logging, each framework has its default settings, and the same garbage collector as Paxtor's nodes.
 if (args is not [var name and ("orleans" or "proto" or "akka"), var role, var first, var second])
 {
-    Console.Error.WriteLine("The suite \"headline\" of Paxtor.Bench starts this program: docs/benchmarks.md.");
+    Console.Error.WriteLine("The suite \"headline\" of Paxtor.Bench starts this program.");
     return 64;
 }
 

@@ -63,7 +63,7 @@ switch (args)
     }
 
     default:
-        Console.Error.WriteLine("The suite \"state\" of Paxtor.Bench starts this program: docs/benchmarks.md.");
+        Console.Error.WriteLine("The suite \"state\" of Paxtor.Bench starts this program.");
         return 64;
 }
 

@@ -18,7 +18,7 @@ internal sealed record BenchOptions
     /// <remarks>Nodes are several times slower in their first seconds, while the JIT compiles their code.</remarks>
     public TimeSpan Warm { get; init; } = TimeSpan.FromSeconds(12);
 
-    /// <summary>The number of client processes among which the suite <c>clients</c> spreads its callers.</summary>
+    /// <summary>The number of client processes among which the suite <c>headline</c> spreads its callers.</summary>
     public int Processes { get; init; } = 16;
 
     /// <summary>The numbers of client nodes that the suite <c>joins</c> starts in one process.</summary>
@@ -36,7 +36,7 @@ internal sealed record BenchOptions
     /// <summary>How much memory these owners use, in megabytes.</summary>
     public int[] Sizes { get; init; } = [100, 1_000];
 
-    /// <summary>Numbers of locks that are held while the suite <c>held</c> measures.</summary>
+    /// <summary>Numbers of locks that are held while the suite <c>dashboard</c> measures.</summary>
     public int[] Held { get; init; } = [1_000, 1_000_000];
 
     /// <summary>The heap limit of each node of the suite <c>limits</c>, in MiB. Null for that of each part.</summary>
@@ -63,22 +63,13 @@ internal sealed record BenchOptions
     /// <summary>The number of rounds, in the suites that repeat their measurements.</summary>
     public int Rounds { get; init; } = 3;
 
-    /// <summary>The client URLs of a running etcd, for the suite <c>etcd</c>. Null to start one.</summary>
-    public string[]? Endpoints { get; init; }
-
-    /// <summary>The other client's program, for the suite <c>etcd</c>.</summary>
-    public string? Against { get; init; }
-
-    /// <summary>Whether the suite <c>etcd</c> also measures one key that all callers want.</summary>
-    public bool Contended { get; init; }
-
-    /// <summary>The numbers of named processes with which the suite <c>names</c> measures each operation.</summary>
-    public int[] Names { get; init; } = [1_000, 10_000, 100_000];
+    /// <summary>The number of actors whose memory the suite <c>state</c> measures.</summary>
+    public int Names { get; init; } = 100_000;
 
     /// <summary>The number of keys that the suite <c>keys</c> uses once each.</summary>
     public int Keys { get; init; } = 10_000_000;
 
-    /// <summary>The number of permanent names on the node that the suite <c>names</c> kills.</summary>
+    /// <summary>The number of permanent names on the node that the suite <c>state</c> kills.</summary>
     public int Permanent { get; init; } = 10_000;
 
     /// <summary>The number of reminders that the suite <c>state</c> sets for the same time.</summary>

@@ -12,7 +12,6 @@ internal static class CommandLine
     {
         ["--allocations"] = static o => o with { Allocations = true },
         ["--cloud"] = static o => o with { Cloud = true },
-        ["--contended"] = static o => o with { Contended = true },
         ["--memory"] = static o => o with { Memory = true },
         ["--peers"] = static o => o with { Peers = true },
         ["--tls"] = static o => o with { Secret = Transport.ClusterSecret.New().Reveal() },
@@ -22,9 +21,7 @@ internal static class CommandLine
         StringComparer.Ordinal
     )
     {
-        ["--against"] = static (o, v) => o with { Against = v.Text },
         ["--callers"] = static (o, v) => o with { Callers = v.Numbers() },
-        ["--endpoints"] = static (o, v) => o with { Endpoints = v.Words() },
         ["--heap"] = static (o, v) => o with { Heap = v.Number() },
         ["--held"] = static (o, v) => o with { Held = v.Numbers() },
         ["--hold"] = static (o, v) => o with { Hold = v.Seconds(LeastSeconds) },
@@ -32,7 +29,7 @@ internal static class CommandLine
         ["--json"] = static (o, v) => o with { JsonFile = v.NewFile() },
         ["--keys"] = static (o, v) => o with { Keys = v.Number() },
         ["--kills"] = static (o, v) => o with { Kills = v.Number() },
-        ["--names"] = static (o, v) => o with { Names = v.Numbers() },
+        ["--names"] = static (o, v) => o with { Names = v.Number() },
         ["--nodes"] = static (o, v) => o with { Nodes = v.Numbers() },
         ["--orleans-sql"] = static (o, v) => o with { OrleansSql = v.Text },
         ["--owners"] = static (o, v) => o with { Owners = v.Number() },

@@ -4,10 +4,8 @@ using Paxtor.Bench.Cloud;
 using Paxtor.Bench.Commands;
 using Paxtor.Bench.Dashboard;
 using Paxtor.Bench.Distributed;
-using Paxtor.Bench.Etcd;
 using Paxtor.Bench.Failover;
 using Paxtor.Bench.Headline;
-using Paxtor.Bench.Held;
 using Paxtor.Bench.Joins;
 using Paxtor.Bench.Keys;
 using Paxtor.Bench.Limits;
@@ -19,18 +17,13 @@ using Paxtor.Bench.Pool;
 using Paxtor.Bench.Postgres;
 using Paxtor.Bench.Processes;
 using Paxtor.Bench.Reporting;
-using Paxtor.Bench.Soak;
 using Paxtor.Bench.State;
 using Paxtor.Bench.Topics;
 using Paxtor.Bench.Ttl;
-using Paxtor.Bench.Voters;
 using Paxtor.Bench.Waiters;
 
 // Runs the suites that the command line names (without any: locks). Prints tables, and writes all results as JSON.
-// dotnet run -c Release --project bench/Paxtor.Bench -- [locks] [clients] [distributed] [joins] [failover] [held] [etcd] [processes]
-// [names] [state] [pool] [commands] [soak] [voters] [dashboard] [limits] [keys] [postgres]
-// [topics] [ttl] [headline] [--cloud] [--peers] [--tls] [--json file] …
-// BenchOptions has the options. docs/benchmarks.md describes the suites.
+// BenchOptions has the options. docs/reference/benchmarks.md describes the suites.
 switch (args)
 {
     case [NodeProcess.Verb, ..]:
@@ -63,33 +56,25 @@ switch (args)
         return CloudProcess.Run(args);
     case [TtlNode.Verb, ..]:
         return await TtlNode.RunAsync(args);
-    case [SoakNode.Verb, ..]:
-        return await SoakNode.RunAsync(args);
 }
 
 ISuite[] suites =
 [
     new LocksSuite(),
     args.Contains("--cloud") ? new CloudSuite() : new HeadlineSuite(),
-    new ClientsSuite(),
     new DistributedSuite(),
     new JoinsSuite(),
     new FailoverSuite(),
     new TtlSuite(),
-    new HeldSuite(),
     new WaitersSuite(),
     new LimitsSuite(),
-    new EtcdSuite(),
     new PostgresSuite(),
     new ProcessesSuite(),
-    new NamesSuite(),
     new KeysSuite(),
     new StateSuite(),
     new TopicsSuite(),
     new PoolSuite(),
     new CommandsSuite(),
-    new SoakSuite(),
-    new VotersSuite(),
     new DashboardSuite(),
 ];
 BenchOptions options;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Paxtor.AspNetCore.Dashboard;
-using Paxtor.Bench.Held;
 using Paxtor.Bench.Nodes;
 using Paxtor.Bench.Reporting;
 

@@ -96,7 +96,7 @@ internal sealed class LockRows(HeadlineRun run, Target cluster, ClientGroup clie
             Options.Processes,
             Options.Secret
         );
-        await WarmUp.RunAsync(Options.Warm, time => many.RunAsync(ClientsSuite.WarmCallers, time));
+        await WarmUp.RunAsync(Options.Warm, time => many.RunAsync(callers: 256, time));
         await using RedisServer? server = run.Has(Peer.Redis) ? new RedisServer(PeerPrograms.Redis!) : null;
         await using ClientGroup? redis = server is null
             ? null

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Paxtor.Bench.Nodes;
-using Paxtor.Bench.Soak;
 
 namespace Paxtor.Bench.Keys;
 
@@ -18,7 +17,7 @@ internal static class KeysNode
 
     public static async Task<int> RunAsync(string[] args)
     {
-        using ILoggerFactory log = SoakNode.Log();
+        using ILoggerFactory log = Log();
         PaxtorOptions options = Options(args[1], args[2], Environment.GetEnvironmentVariable(Target.SecretVariable));
         switch (args.ElementAtOrDefault(3))
         {
@@ -40,6 +39,11 @@ internal static class KeysNode
             Console.WriteLine(JsonSerializer.Serialize(NodeSize.Of(node)));
         return 0;
     }
+
+    public static ILoggerFactory Log() =>
+        LoggerFactory.Create(static b =>
+            b.AddConsole(static c => c.LogToStandardErrorThreshold = LogLevel.Trace).SetMinimumLevel(LogLevel.Error)
+        );
 
     /// <summary>Returns options with time-outs that outlast the collections of the measurement.</summary>
     public static PaxtorOptions Options(string name, string voters, string? secret) =>

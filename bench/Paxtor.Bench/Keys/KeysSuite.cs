@@ -3,7 +3,6 @@ using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Paxtor.Bench.Nodes;
 using Paxtor.Bench.Reporting;
-using Paxtor.Bench.Soak;
 
 namespace Paxtor.Bench.Keys;
 
@@ -65,13 +64,13 @@ internal sealed class KeysSuite : ISuite
         }
 
         report.Add(Name, "Keys that are used once, memory in MiB", rows, Columns);
-        SoakTrend[] trends =
+        HeapTrend[] trends =
         [
             Trend("hosts", static r => r.Hosts.Max(static n => n.Heap)),
             Trend("voters", static r => r.Voters.Max(static n => n.Heap)),
             Trend("caller", static r => r.Caller.Heap),
         ];
-        report.Add($"{Name}-trend", "Largest heap of the first and of the second half", trends, SoakTrend.Columns);
+        report.Add($"{Name}-trend", "Largest heap of the first and of the second half", trends, HeapTrend.Columns);
         Environment.ExitCode = trends.All(static t => t.IsFlat) ? 0 : 1;
 
         ChildProcess Start(string name, params string[] directory) =>
@@ -82,7 +81,7 @@ internal sealed class KeysSuite : ISuite
     {
         PaxtorOptions settings = KeysNode.Options("caller", quorum, options.Secret);
         settings.Processes.AddClient<IPasserby>("bench.passerby");
-        using ILoggerFactory log = SoakNode.Log();
+        using ILoggerFactory log = KeysNode.Log();
         await using PaxtorNode node = await PaxtorNode.StartAsync(settings, log);
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(100));
         begun = TimeProvider.System.GetTimestamp();
@@ -124,7 +123,7 @@ internal sealed class KeysSuite : ISuite
         Task.WhenAll(nodes.Select(static async n => JsonSerializer.Deserialize<NodeSize>(await n.AskAsync("size"))!));
 
     /// <summary>A voter's log grows until each snapshot, about every 100,000 keys. A short run is not flat.</summary>
-    private SoakTrend Trend(string what, Func<KeysRow, double> heap) =>
+    private HeapTrend Trend(string what, Func<KeysRow, double> heap) =>
         new($"{what} MiB", rows[..(Rounds / 2)].Max(heap), rows[(Rounds / 2)..].Max(heap));
 
     private static string Text(NodeSize[] nodes, Func<NodeSize, double> value) =>

@@ -10,6 +10,6 @@ internal sealed class Keeper(NameTenure tenure, DurableState<SavedCount> state) 
     {
         if (!state.HasValue)
             await state.SaveAsync(new SavedCount(1, SavedCount.Usual));
-        Phoenix.Add(tenure);
+        StartLog.Add(tenure);
     }
 }

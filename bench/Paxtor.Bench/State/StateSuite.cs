@@ -36,7 +36,7 @@ internal sealed class StateSuite : ISuite
         await AddAsync(
             "permanent",
             names,
-            RestartMeasures.RunAsync(options, killLeader: false, ProcessSpec.For<Keeper>(), RestartsLimit)
+            RestartMeasures.RunAsync(options, ProcessSpec.For<Keeper>(), RestartsLimit)
         );
         await AddAsync("memory", names, MemoryMeasures.RunAsync(options));
         if (names.Count > 0)

@@ -13,7 +13,7 @@ internal static class MemoryMeasures
     public static async IAsyncEnumerable<NameRow> RunAsync(BenchOptions options)
     {
         await using NameCluster cluster = await NameCluster.StartAsync(options, 2);
-        int count = options.Names[^1];
+        int count = options.Names;
         NameCallers callers = new(cluster.Node);
         NameOptions first = new() { Placement = static all => all.First(static c => c.Member.Name == "n1@127.0.0.1") };
         await callers.FillAsync(0, WarmNames, FillCallers, first);

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Globalization;
 using Paxtor.Bench.Processes;
 using Paxtor.Bench.Reporting;
@@ -13,8 +12,6 @@ internal sealed class NameCallers(PaxtorNode node)
 {
     public static readonly ProcessSpec Spec = ProcessSpec.For<Counter>();
     private static readonly TimeProvider Clock = TimeProvider.System;
-    private const int EndCallers = 256;
-    private readonly ConcurrentBag<LockKey> started = [];
     private int keys;
 
     public static LockKey FilledKey(int number) => "filled/" + number.ToString("D7", CultureInfo.InvariantCulture);
@@ -26,72 +23,6 @@ internal sealed class NameCallers(PaxtorNode node)
         {
             LockKey key = "new/" + Interlocked.Increment(ref keys).ToString(CultureInfo.InvariantCulture);
             await node.Processes.Get<ICounter>(node.Names.Name(key, Spec)).AddAsync(1);
-            times.Add(Clock.GetTimestamp() - begun);
-            started.Add(key);
-        }
-    }
-
-    /// <summary>
-    /// Ends the processes that <see cref="StartAsync"/> has started, so that there are as many names as before.
-    /// </summary>
-    public async Task EndStartedAsync()
-    {
-        await Task.WhenAll(
-            Enumerable
-                .Range(0, EndCallers)
-                .Select(_ =>
-                    Task.Run(async () =>
-                    {
-                        while (started.TryTake(out LockKey key))
-                        {
-                            Pid pid = await node.Names.LookupAsync(key)
-                                ?? throw new InvalidOperationException("A name has lost its process.");
-                            Task<ExitReason> ended = node.Processes.WaitForExitAsync(pid);
-                            node.Processes.Exit(pid, ExitReason.Shutdown);
-                            await ended;
-                        }
-                    })
-                )
-        );
-    }
-
-    /// <summary>Looks up random names that have a process.</summary>
-    public async Task LookupAsync(int names, int caller, long end, Latencies times)
-    {
-        Random random = new(caller);
-        while (Clock.GetTimestamp() is long begun && begun < end)
-        {
-            if (await node.Names.LookupAsync(FilledKey(random.Next(names))) is null)
-                throw new InvalidOperationException("A name has lost its process.");
-            times.Add(Clock.GetTimestamp() - begun);
-        }
-    }
-
-    /// <summary>Later calls to random names, each through a new reference.</summary>
-    public async Task CallAsync(int names, int caller, long end, Latencies times)
-    {
-        Random random = new(caller);
-        while (Clock.GetTimestamp() is long begun && begun < end)
-        {
-            await node.Processes.Get<ICounter>(node.Names.Name(FilledKey(random.Next(names)), Spec)).AddAsync(1);
-            times.Add(Clock.GetTimestamp() - begun);
-        }
-    }
-
-    /// <summary>
-    /// Ends processes that have names. The time is from the request to the end of the process, when its name is free.
-    /// Each process is started before, outside of the measured time.
-    /// </summary>
-    public async Task EndAsync(int caller, long end, Latencies times)
-    {
-        while (Clock.GetTimestamp() < end)
-        {
-            LockKey key = "ends/" + Interlocked.Increment(ref keys).ToString(CultureInfo.InvariantCulture);
-            Pid pid = await node.Names.Temporary.WhereIsAsync(key, Spec);
-            Task<ExitReason> ended = node.Processes.WaitForExitAsync(pid);
-            long begun = Clock.GetTimestamp();
-            node.Processes.Exit(pid, ExitReason.Shutdown);
-            await ended;
             times.Add(Clock.GetTimestamp() - begun);
         }
     }

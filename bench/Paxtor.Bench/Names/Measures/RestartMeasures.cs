@@ -16,19 +16,17 @@ internal static class RestartMeasures
     private static readonly TimeProvider Clock = TimeProvider.System;
 
     /// <param name="options">The options of the measurement.</param>
-    /// <param name="killLeader">Whether the killed node leads the quorum.</param>
-    /// <param name="spec">The processes, which record their starts by <see cref="Phoenix.Add"/>.</param>
+    /// <param name="spec">The processes, which record their starts by <see cref="StartLog.Add"/>.</param>
     /// <param name="target">The time in which all should be back.</param>
     public static async IAsyncEnumerable<NameRow> RunAsync(
         BenchOptions options,
-        bool killLeader,
         ProcessSpec spec,
         TimeSpan target
     )
     {
         await using NameCluster cluster = await NameCluster.StartAsync(options, 3);
         int leader = await cluster.HealthyAsync();
-        int victim = killLeader ? leader : (leader + 1) % cluster.Children.Count;
+        int victim = (leader + 1) % cluster.Children.Count;
         string host = string.Create(CultureInfo.InvariantCulture, $"n{victim + 1}@127.0.0.1");
         NameOptions placed = new() { Placement = all => all.First(c => c.Member.Name == host) };
         int next = -1;
@@ -66,7 +64,7 @@ internal static class RestartMeasures
             }
         }
 
-        string what = $"permanent names of a killed node ({(killLeader ? "the leader" : "a follower")}): back";
+        string what = "permanent names of a killed follower: back";
         yield return new NameRow("Paxtor", $"{what}, of {options.Permanent}", back.Count, "names")
         {
             Target = options.Permanent,

@@ -12,7 +12,6 @@ internal sealed class NameCluster : IAsyncDisposable
     private const int Voters = 3;
     private static readonly TimeSpan ReadyTimeout = TimeSpan.FromSeconds(60);
     private readonly string folder = Directory.CreateTempSubdirectory("paxtor-bench-").FullName;
-    private readonly QuorumOperations operations = new();
     private ChildProcess[] children = [];
 
     private NameCluster() { }
@@ -86,15 +85,6 @@ internal sealed class NameCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Returns the number of requests that all nodes have sent to the quorum.</summary>
-    public async Task<long> OperationsAsync()
-    {
-        long sum = operations.Count;
-        foreach (ChildProcess child in children)
-            sum += long.Parse(await child.AskAsync("operations"), CultureInfo.InvariantCulture);
-        return sum;
-    }
-
     /// <summary>Returns the managed heap and the private memory of each node. This node is the last.</summary>
     public async Task<(long Managed, long Private)[]> MemoryAsync()
     {
@@ -119,7 +109,6 @@ internal sealed class NameCluster : IAsyncDisposable
         foreach (ChildProcess child in children)
             await child.DisposeAsync();
         await Node.DisposeAsync();
-        operations.Dispose();
         Directory.Delete(folder, recursive: true);
     }
 }

@@ -43,7 +43,7 @@ internal static class NameNode
         else if (directory is not null)
             options.DataDirectory = directory;
         if (hosts)
-            options.Processes.Add<Counter>().Add<Phoenix>().Add<Keeper>().Add<Saved>();
+            options.Processes.Add<Counter>().Add<Keeper>().Add<Saved>();
         configure?.Invoke(options);
         return PaxtorNode.StartAsync(options, Log);
     }

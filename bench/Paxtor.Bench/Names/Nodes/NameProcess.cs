@@ -6,9 +6,8 @@ namespace Paxtor.Bench.Names;
 
 /// <summary>
 /// A node that votes and hosts names: <c>name-node NAME VOTERS DIRECTORY</c>. Prints <c>ready</c>. The reply to the
-/// line <c>operations</c> is the number of its requests to the quorum. The reply to <c>memory</c> is the size of its
-/// managed heap and of its private memory, in bytes. The reply to <c>starts</c> has a line for each start of a
-/// <see cref="Phoenix"/> or <see cref="Keeper"/>, and an empty line. Ends when its standard input closes. With
+/// line <c>memory</c> is the size of its managed heap and of its private memory, in bytes. The reply to <c>starts</c>
+/// has a line for each start of a <see cref="Keeper"/>, and an empty line. Ends when its standard input closes. With
 /// <see cref="HostsNothing"/> as a last argument, it only votes.
 /// </summary>
 internal static class NameProcess
@@ -19,7 +18,6 @@ internal static class NameProcess
 
     public static async Task<int> RunAsync(string[] args)
     {
-        using QuorumOperations operations = new();
         await using PaxtorNode node = await NameNode.StartAsync(
             args[1],
             args[2],
@@ -31,9 +29,6 @@ internal static class NameProcess
         {
             switch (line)
             {
-                case "operations":
-                    Console.WriteLine(operations.Count.ToString(CultureInfo.InvariantCulture));
-                    break;
                 case "memory":
                     Console.WriteLine(
                         string.Create(
@@ -46,7 +41,7 @@ internal static class NameProcess
                     Console.WriteLine(Handled.Text);
                     break;
                 case "starts":
-                    foreach ((string key, long at) in Phoenix.TakeStarts())
+                    foreach ((string key, long at) in StartLog.TakeStarts())
                         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{at} {key}"));
                     Console.WriteLine();
                     break;

@@ -15,7 +15,7 @@ public sealed class BenchCommandLineTests
 
     [Theory]
     [InlineData("lokcs", "Unknown suite 'lokcs'. Choose from: locks, actors, pool.")]
-    [InlineData("--secnds 1", "Unknown option '--secnds'. Choose from: --against, ")]
+    [InlineData("--secnds 1", "Unknown option '--secnds'. Choose from: --allocations, ")]
     [InlineData("actors --parts idle,cals", "Unknown part 'cals'. Choose from: calls-1, calls-16, idle.")]
     [InlineData("actors --parts idle,", "Unknown part ''.")]
     [InlineData("actors pool --parts idle", "--parts selects nothing of the suite pool. Its parts are: start.")]

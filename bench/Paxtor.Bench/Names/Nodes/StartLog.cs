@@ -2,21 +2,10 @@ using System.Collections.Concurrent;
 
 namespace Paxtor.Bench.Names;
 
-/// <summary>A process that records when it was started.</summary>
-[Process("bench.phoenix")]
-internal sealed class Phoenix : IProcessStart
+/// <summary>Records when actors start.</summary>
+internal static class StartLog
 {
     private static readonly ConcurrentQueue<(string Key, long At)> Starts = [];
-
-    private readonly NameTenure tenure;
-
-    public Phoenix(NameTenure tenure) => this.tenure = tenure;
-
-    public ValueTask OnStartAsync(CancellationToken cancellationToken)
-    {
-        Add(tenure);
-        return default;
-    }
 
     /// <summary>Records that a process of a name was started.</summary>
     public static void Add(NameTenure tenure) =>

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Paxtor.Bench.Reporting;
 
-namespace Paxtor.Bench.Held;
+namespace Paxtor.Bench.Dashboard;
 
 /// <summary>One figure about a cluster in which many locks are held.</summary>
 /// <param name="Held">The number of locks that are held.</param>

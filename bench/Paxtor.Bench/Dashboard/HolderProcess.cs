@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace Paxtor.Bench.Held;
+namespace Paxtor.Bench.Dashboard;
 
 /// <summary>
 /// A client process that holds many locks in one session: <c>holder KIND ADDRESS</c>. The line <c>hold N</c> makes them
