@@ -1,0 +1,103 @@
+- name: Start
+  expanded: true
+  items:
+    - name: Overview
+      href: ../index.md
+    - name: Tutorial
+      href: start/tutorial.md
+    - name: Concepts
+      href: start/concepts.md
+    - name: Local development
+      href: start/local-development.md
+    - name: From Orleans or Hangfire
+      href: start/orleans-hangfire.md
+    - name: From DistributedLock
+      href: start/distributedlock.md
+    - name: From Erlang and Elixir
+      href: start/erlang-elixir.md
+- name: Guides
+  expanded: true
+  items:
+    - name: Distributed locks
+      href: guides/locks.md
+    - name: Fencing tokens
+      href: guides/fences.md
+    - name: Leader election and jobs
+      href: guides/leader-election.md
+    - name: Actors
+      href: guides/actors.md
+    - name: Calls and reentrancy
+      href: guides/calls.md
+    - name: State and reminders
+      href: guides/state.md
+    - name: Topics
+      href: guides/topics.md
+    - name: Serialization
+      href: guides/serialization.md
+    - name: Supervision
+      href: guides/supervision.md
+    - name: Hosting and health
+      href: guides/hosting.md
+    - name: Testing
+      href: guides/testing.md
+    - name: F#
+      href: guides/fsharp.md
+    - name: Worker pool
+      href: guides/pool.md
+    - name: Shell commands
+      href: guides/pool-shell.md
+- name: Deploy
+  expanded: true
+  items:
+    - name: Choose a deployment
+      href: deploy/deployment.md
+    - name: PostgreSQL
+      href: deploy/postgresql.md
+    - name: Cluster and backups
+      href: deploy/cluster.md
+    - name: Kubernetes
+      href: deploy/kubernetes.md
+    - name: etcd
+      href: deploy/etcd.md
+    - name: Switch engines
+      href: deploy/switch-engines.md
+    - name: Security
+      href: deploy/security.md
+    - name: Monitoring
+      href: deploy/monitoring.md
+- name: Reference
+  expanded: true
+  items:
+    - name: Runbook
+      href: runbook.md
+    - name: Settings
+      href: reference/settings.md
+    - name: Limits
+      href: reference/limits.md
+    - name: Commands
+      href: reference/commands.md
+    - name: Exceptions
+      href: reference/exceptions.md
+    - name: Analyzers
+      href: processes-analyzers.md
+    - name: Metrics
+      href: reference/metrics.md
+    - name: Guarantees
+      href: reference/guarantees.md
+    - name: Benchmarks
+      href: reference/benchmarks.md
+    - name: Upgrading
+      href: reference/upgrading.md
+    - name: Changelog
+      href: ../CHANGELOG.md
+- name: Internals
+  expanded: true
+  items:
+    - name: Architecture
+      href: internals/architecture.md
+    - name: Stored formats
+      href: internals/formats.md
+    - name: Contributing
+      href: ../CONTRIBUTING.md
+    - name: Security policy
+      href: ../SECURITY.md
