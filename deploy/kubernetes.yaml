@@ -1,4 +1,4 @@
-# Three voters of Paxtor's quorum, and an example of an application that uses them. docs/kubernetes.md explains it.
+# Three voters of Paxtor's quorum, and an example of an application that uses them. See docs/deploy/kubernetes.md.
 # Put your secret and images into a copy first. deploy/helm/manifest.sh generates this file from the Helm chart.
 apiVersion: v1
 kind: Secret

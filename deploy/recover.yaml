@@ -1,4 +1,4 @@
-# Makes a new cluster from the volume of one voter, when most voters have lost theirs for good. Read docs/kubernetes.md
+# Makes a new cluster from the volume of one voter, when most have lost theirs for good. Read docs/deploy/kubernetes.md
 # first. Put in your image, the volume that is left, and the lost voters.
 apiVersion: batch/v1
 kind: Job

@@ -6,7 +6,7 @@ cd "$(dirname "$0")"
 
 voters=$(helm template paxtor paxtor --kube-version 1.29.0 --set existingSecret=paxtor,namespaceInNames=false)
 cat <<'END'
-# Three voters of Paxtor's quorum, and an example of an application that uses them. docs/kubernetes.md explains it.
+# Three voters of Paxtor's quorum, and an example of an application that uses them. See docs/deploy/kubernetes.md.
 # Put your secret and images into a copy first. deploy/helm/manifest.sh generates this file from the Helm chart.
 apiVersion: v1
 kind: Secret

@@ -2,7 +2,7 @@ using Paxtor;
 
 // A job that runs once each night, on one of the nodes of this program. If that node stops or dies during the job,
 // another one repeats it. If no node is up, the job runs at the next start. In Development the node is a quorum by
-// itself; see docs/cluster.md for three. A night may be as short as you like:
+// itself; see docs/deploy/cluster.md for three. A night may be as short as you like:
 //
 //   dotnet run --project samples/NightlyJob -- --Every 00:00:05
 //

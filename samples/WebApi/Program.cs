@@ -3,7 +3,7 @@ using Paxtor;
 
 // Seats of a theatre, sold by any number of replicas of this program. A seat is sold under a cluster-wide lock, and the
 // store behind it refuses whoever comes with an old token. In Development the node is a quorum by itself; see
-// docs/cluster.md for three.
+// docs/deploy/cluster.md for three.
 //
 //   dotnet run --project samples/WebApi
 //   curl -X POST localhost:5080/seats/A1?buyer=ada

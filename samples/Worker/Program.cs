@@ -1,7 +1,7 @@
 using Paxtor;
 
 // A worker of which many may run and one at a time does the work: it owns the lock, and stops when it loses it.
-// In Development the node is a quorum by itself; see docs/cluster.md for three.
+// In Development the node is a quorum by itself; see docs/deploy/cluster.md for three.
 //
 //   dotnet run --project samples/Worker
 

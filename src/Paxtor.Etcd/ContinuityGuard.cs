@@ -160,7 +160,7 @@ internal sealed partial class ContinuityGuard(ILogger logger)
     {
         string now =
             IsSplit
-                ? $"The endpoints belong to different etcd clusters, which would grant the same lock: {string.Join(", ", clusters.Select(static c => $"{c.Key} to {c.Value:x}"))}. List the members of one cluster in Paxtor:Etcd:Endpoints, the same on every node, and restart the nodes. If etcd was restored or replaced, first run 'paxtor tokens raise' (docs/engines.md)."
+                ? $"The endpoints belong to different etcd clusters, which would grant the same lock: {string.Join(", ", clusters.Select(static c => $"{c.Key} to {c.Value:x}"))}. List the members of one cluster in Paxtor:Etcd:Endpoints, the same on every node, and restart the nodes. If etcd was restored or replaced, first run 'paxtor tokens raise' (docs/deploy/etcd.md)."
             : required > 0
                 ? $"{cause} No lock is granted, because fencing tokens could repeat. Wait for one Paxtor:SessionTimeToLive plus any SessionGrace, so that all former owners have stopped, then run 'paxtor tokens raise --above {required + WellKnownKeys.TokenBaseStep}' with --engine etcd and the endpoints and prefix of this node."
             : "";

@@ -1,4 +1,4 @@
-# docs/kubernetes.md in Paxtor's repository explains the chart.
+# docs/deploy/kubernetes.md in Paxtor's repository explains the chart.
 
 # The image that the repository's Dockerfile builds, in your registry.
 image:

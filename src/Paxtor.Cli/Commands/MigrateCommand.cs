@@ -19,7 +19,7 @@ internal static class MigrateCommand
 
         Stop the application, export from the old engine, import into the new one, and start the application with the
         new settings. The move keeps states, reminders, permanent actors and scheduled jobs, and fencing tokens keep
-        growing. docs/switch-engines.md has the details.
+        growing. docs/deploy/switch-engines.md has the details.
 
         Example:
           paxtor migrate export shop.paxtor --quorum n1@n1.example:4700,n2@n2.example:4700,n3@n3.example:4700

@@ -181,7 +181,7 @@ internal static class Rules
         "PAX031",
         "Write under a lock does not use the fencing token",
         "{0} does not receive the lock's fencing token, so a former owner can overwrite newer data: "
-            + "use {1}, see docs/fences.md",
+            + "use {1}, see docs/guides/fences.md",
         Locks
     );
 

@@ -1,4 +1,4 @@
-# Prometheus alerting rules for Paxtor's voters and applications. See docs/monitoring.md.
+# Prometheus alerting rules for Paxtor's voters and applications. See docs/deploy/monitoring.md.
 # "namespace" separates clusters of the same name on Kubernetes; elsewhere the label is absent and has no effect.
 groups:
   - name: paxtor-cluster

@@ -13,7 +13,7 @@ internal static class PoolCommand
 
         'map' and 'run' run commands on temporary workers. 'start' runs a pool until it is stopped; the other commands
         manage that pool from the same machine, as the same user. To run a pool from your own program, use the
-        WorkerPool class: see docs/pool.md.
+        WorkerPool class: see docs/guides/pool.md.
         """;
 
     private const string StatusDescription = """

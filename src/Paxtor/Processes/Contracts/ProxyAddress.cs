@@ -96,7 +96,7 @@ internal readonly struct ProxyAddress(string? cluster, ProcessRuntime? runtime)
         (cluster is null || other.Cluster is null || cluster == other.Cluster)
         && (StoreId == other.StoreId || StoreId == 0 || other.StoreId == 0);
 
-    /// <summary>Returns the text that is sent and stored. It never changes: see docs/formats.md.</summary>
+    /// <summary>Returns the text that is sent and stored. It never changes: see docs/internals/formats.md.</summary>
     /// <param name="serializer">Writes start arguments.</param>
     /// <exception cref="ContractException">The actor is found through a registry.</exception>
     public string Format(IPayloadSerializer serializer) =>

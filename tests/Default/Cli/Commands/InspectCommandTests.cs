@@ -159,7 +159,7 @@ public sealed class InspectCommandTests
         }
     }
 
-    /// <summary>As docs/local-development.md says.</summary>
+    /// <summary>As docs/start/local-development.md says.</summary>
     [Fact]
     public async Task Locks_OfANodeThatIsAlone_AreShown_IfItListens()
     {

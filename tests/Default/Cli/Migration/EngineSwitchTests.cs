@@ -8,7 +8,7 @@ using Paxtor.Workers;
 
 namespace Paxtor.Cli.Tests.Migration;
 
-/// <summary>An application moves to another engine and back, by the commands of docs/switch-engines.md.</summary>
+/// <summary>An application moves to another engine and back, as in docs/deploy/switch-engines.md.</summary>
 [Trait("Run", "Full")]
 public sealed class EngineSwitchTests : IDisposable
 {

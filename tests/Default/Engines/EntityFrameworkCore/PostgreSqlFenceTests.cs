@@ -40,7 +40,7 @@ public sealed class PostgreSqlFenceTests(PostgreSqlServer server) : FenceTests
         Assert.Equal("next", (await next.Invoices.SingleAsync(static i => i.Number == 1)).Text);
     }
 
-    /// <summary>The example of docs/fences.md.</summary>
+    /// <summary>The example of docs/guides/fences.md.</summary>
     private static async Task WriteAsync(Shop shop, LockHandle held, string text)
     {
         IExecutionStrategy strategy = shop.Database.CreateExecutionStrategy();

@@ -33,7 +33,7 @@ public sealed partial class CoverageTests
                 .Select(static f => Path.GetFileName(f)),
             .. NamesIn([.. Tree.Files("src", "*.cs"), .. Tree.Files("tests", "*.cs")], Declaration()),
         ];
-        Assert.Empty(NamesIn([Path.Combine(Tree.Root, "docs/architecture.md")], Type()).Except(known));
+        Assert.Empty(NamesIn([Path.Combine(Tree.Root, "docs/internals/architecture.md")], Type()).Except(known));
     }
 
     private static HashSet<string> NamesIn(string[] files, Regex pattern) =>

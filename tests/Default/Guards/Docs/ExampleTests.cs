@@ -81,7 +81,7 @@ public sealed class ExampleTests
     [Fact]
     public void EachBlock_HasAKnownLanguage() =>
         Assert.All(Page.All.SelectMany(static p => p.Blocks), static block =>
-            Assert.Contains(block.Language, (string[])["csharp", "fsharp", "sh", "json", "sql", "text", "mermaid"])
+            Assert.Contains(block.Language, (string[])["csharp", "fsharp", "sh", "json", "sql", "text"])
         );
 
     [Fact]
@@ -96,7 +96,7 @@ public sealed class ExampleTests
     [Theory]
     [InlineData("README.md", "Console.ReadLine", "samples/QuickStart/Program.cs")]
     [InlineData(
-        "docs/fences.md",
+        "docs/guides/fences.md",
         "GetDbTransaction",
         "tests/Default/Engines/EntityFrameworkCore/PostgreSqlFenceTests.cs"
     )]

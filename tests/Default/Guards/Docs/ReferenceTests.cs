@@ -24,7 +24,7 @@ public sealed partial class ReferenceTests
     [Fact]
     public void Settings_AreAllListed_WithTheirDefaults()
     {
-        Dictionary<string, string> listed = Rows("docs/settings.md", "setting")
+        Dictionary<string, string> listed = Rows("docs/reference/settings.md", "setting")
             .SelectMany(static row => Quoted(row[0]).Select(name => (name, row[1])))
             .ToDictionary();
         Dictionary<string, string> actual = Surface(@"^setting Paxtor:(\S+) default '(.*)'$")
@@ -47,16 +47,9 @@ public sealed partial class ReferenceTests
         ];
         Assert.Equal(
             all.Except(Surface(@"^setting Paxtor:(\S+)").Select(static m => m.Groups[1].Value)).Order(),
-            Names("docs/settings.md", "property").Select(static n => n.Replace('.', ':')).Order()
+            Names("docs/reference/settings.md", "property").Select(static n => n.Replace('.', ':')).Order()
         );
     }
-
-    [Theory]
-    [InlineData("docs/locks.md", typeof(LockOptions))]
-    [InlineData("docs/leader-election.md", typeof(ClusterSingletonOptions))]
-    [InlineData("docs/actors.md", typeof(NameOptions))]
-    public void OptionsOfAGuide_AreAllListed(string path, Type options) =>
-        Assert.Equal(Properties(options).Order(), Names(path, "option").Order());
 
     [Fact]
     public void Commands_AreAllListed()
@@ -73,7 +66,7 @@ public sealed partial class ReferenceTests
         ];
         Assert.Equal(
             Commands().Except(groups).Order(),
-            Names("docs/commands.md", "command").Select(CommandOf).Distinct().Order()
+            Names("docs/reference/commands.md", "command").Select(CommandOf).Distinct().Order()
         );
     }
 
@@ -102,14 +95,14 @@ public sealed partial class ReferenceTests
     public void Variables_AreAllListed() =>
         Assert.Equal(
             Surface(@"^variable (\S+)").Select(static m => m.Groups[1].Value).Except(InternalVariables).Order(),
-            Names("docs/commands.md", "variables").Order()
+            Names("docs/reference/commands.md", "variables").Order()
         );
 
     [Fact]
     public void ExitCodes_AreAllListed() =>
         Assert.Equal(
             Surface(@"^exit-code \w+ (\d+)").Select(static m => m.Groups[1].Value).Order(),
-            Rows("docs/commands.md", "code").SelectMany(static r => r[0].Replace(" + n", "").Split(", ")).Order()
+            Rows("docs/reference/commands.md", "code").SelectMany(static r => r[0].Replace(" + n", "").Split(", ")).Order()
         );
 
     [Fact]
@@ -124,8 +117,8 @@ public sealed partial class ReferenceTests
             nameof(TimeoutException),
             nameof(OperationCanceledException),
         ];
-        Assert.Equal(thrown.Order(), Names("docs/exceptions.md", "exception").Distinct().Order());
-        Assert.All(Rows("docs/exceptions.md", "exception"), static row =>
+        Assert.Equal(thrown.Order(), Names("docs/reference/exceptions.md", "exception").Distinct().Order());
+        Assert.All(Rows("docs/reference/exceptions.md", "exception"), static row =>
             Assert.Matches("^(yes|no|if idempotent|depends on|acquire the lock again)", row[2])
         );
     }

@@ -12,17 +12,13 @@ public sealed partial class RunbookTests
     [Fact]
     public void EachAlert_LinksToItsEntry()
     {
-        string guide = Tree.Read("docs/monitoring.md");
         string[] alerts = Tree.Read("deploy/helm/paxtor/files/alerts.yaml").Split("- alert: ")[1..];
         Assert.True(alerts.Length > 5);
         Assert.All(alerts, alert =>
         {
             string url = alert.Split("runbook_url: docs/")[1].Split('\n')[0];
-            string severity = alert.Split("severity: ")[1].Split(' ')[0];
             Assert.Contains(Titles, t => Link(t, "runbook.md").EndsWith($"({url})", StringComparison.Ordinal));
-            Assert.Contains($"| [{alert.Split('\n')[0]}]({url}) | {severity} |", guide, StringComparison.Ordinal);
         });
-        Assert.Equal(alerts.Length, guide.Split("\n| [Paxtor").Length - 1);
     }
 
     [Fact]

@@ -3,6 +3,8 @@
 # the ports 34400 to 34430 of 127.0.0.1. PAXTOR_OLD_BUILD may name a folder like those of tests/build-release.sh.
 #
 #   tests/Default/Guards/Formats/write-fixtures.sh COMMIT
+#
+# tests/record-release.sh runs this, and then adds each records.txt.
 set -euo pipefail
 cd "$(dirname "$0")"
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
@@ -43,4 +45,4 @@ fi
 
 chmod -R a+r "$work/fixtures"
 mv "$work/fixtures" "Fixtures/$release"
-echo "Written. Add $release to tests/releases.txt and run ./test.sh Formats: its first run writes records.txt."
+echo "Wrote Fixtures/$release."

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Repository;
 
 /// <summary>
-/// Arrows between projects point one way only: the table of docs/architecture.md, held against the project files.
+/// Arrows between projects point one way only: the table of docs/internals/architecture.md.
 /// </summary>
 public sealed partial class LayeringTests
 {

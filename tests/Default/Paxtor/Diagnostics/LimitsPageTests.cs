@@ -9,7 +9,7 @@ using Paxtor.Transport;
 
 namespace Paxtor.Tests.Diagnostics;
 
-/// <summary>Compares the figures of docs/limits.md with the defaults and constants of the code.</summary>
+/// <summary>Compares the figures of docs/reference/limits.md with the defaults and constants of the code.</summary>
 public sealed class LimitsPageTests
 {
     [Fact]
@@ -65,7 +65,7 @@ public sealed class LimitsPageTests
             ("concurrent handshakes", tcp.MaxPendingHandshakes),
             ("send queue", tcp.MaxQueueBytes),
         ];
-        string[] lines = Tree.Read("docs/limits.md").Split('\n');
+        string[] lines = Tree.Read("docs/reference/limits.md").Split('\n');
         foreach ((string row, long value) in limits)
         {
             string line = Assert.Single(lines, l => l.StartsWith($"| {row}", StringComparison.Ordinal));

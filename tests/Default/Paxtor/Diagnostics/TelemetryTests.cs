@@ -112,7 +112,7 @@ public sealed partial class TelemetryTests
         );
 
         // Those of pools and PostgreSQL are held to the guide by the tests of their own libraries.
-        string guide = Tree.Read("docs/metrics.md");
+        string guide = Tree.Read("docs/reference/metrics.md");
         Assert.Equal(
             published.Keys.Order(StringComparer.Ordinal),
             Named()

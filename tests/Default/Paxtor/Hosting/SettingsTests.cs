@@ -151,7 +151,7 @@ public sealed class SettingsTests
         }
     }
 
-    /// <summary>As docs/testing.md tells tests of applications to do.</summary>
+    /// <summary>As docs/guides/testing.md tells tests of applications to do.</summary>
     [Fact]
     public async Task Development_Memory_HostsRunSideBySide()
     {

@@ -30,7 +30,7 @@ public sealed partial class PoolMetricsTests
         Assert.All(published.Values, static i =>
             Assert.False(string.IsNullOrEmpty(i.Description) || string.IsNullOrEmpty(i.Unit), i.Name)
         );
-        string guide = Tree.Read("docs/metrics.md");
+        string guide = Tree.Read("docs/reference/metrics.md");
         Assert.Equal(
             published.Keys.Order(StringComparer.Ordinal),
             Named().Matches(guide).Select(static m => m.Groups[1].Value).Distinct().Order(StringComparer.Ordinal)

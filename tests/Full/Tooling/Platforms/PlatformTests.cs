@@ -1,6 +1,6 @@
 namespace Platforms;
 
-/// <summary>What must work on every platform. docs/deployment.md has the table of what these tests show.</summary>
+/// <summary>What must work on every platform. docs/deploy/deployment.md lists what these tests show.</summary>
 [Trait("Run", "Long")]
 public abstract class PlatformTests(Platform platform) : IDisposable
 {

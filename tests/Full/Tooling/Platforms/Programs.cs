@@ -28,7 +28,8 @@ internal static class Programs
     public static async Task<string> PublishAsync(string folder, string runtime, bool precompiles)
     {
         CodeBlock[] blocks = [.. Page.Read("README.md").Blocks.Where(static b => b.Language == "csharp")];
-        Assert.Equal(Readme.Count, blocks.Length);
+        // Pool workers need an installed runtime of their platform.
+        Assert.Equal(Readme.Count, blocks.Count(static b => !b.Code.Contains("WorkerPool", StringComparison.Ordinal)));
         foreach ((string name, string word) in Readme)
         {
             string code = blocks.Single(b => b.Code.Contains(word, StringComparison.Ordinal)).Code;

@@ -79,7 +79,7 @@ public sealed class KubernetesTests(ContainerImage image)
         await pods.StopAsync(0, 1, 2);
     }
 
-    /// <summary>An update or a drain must wait for it, and the command of docs/kubernetes.md brings it back.</summary>
+    /// <summary>An update or a drain must wait for it, and the documented command brings it back.</summary>
     [Fact]
     [Trait("Run", "Long")]
     public async Task PodThatLostItsVolume_IsReadyOnceItIsReplaced()
@@ -89,7 +89,7 @@ public sealed class KubernetesTests(ContainerImage image)
             await pods.StartAsync(i);
         await pods.UntilReadyAsync(0, 1, 2);
         await pods.StopAsync(2);
-        pods.MayFound = false; // as docs/kubernetes.md says
+        pods.MayFound = false; // as docs/deploy/kubernetes.md says
         pods.LoseVolume(2);
         await pods.StartAsync(2);
         using HttpClient probes = pods.Probes(2);
@@ -101,7 +101,7 @@ public sealed class KubernetesTests(ContainerImage image)
         await pods.UntilReadyAsync(0, 1, 2);
     }
 
-    /// <summary>The steps of docs/kubernetes.md after two of three volumes are lost for good.</summary>
+    /// <summary>The steps of docs/deploy/kubernetes.md after two of three volumes are lost for good.</summary>
     [Fact]
     [Trait("Run", "Long")]
     public async Task LastVolume_BecomesANewCluster_WhichTheOtherPodsJoin()

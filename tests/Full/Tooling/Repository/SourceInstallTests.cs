@@ -24,7 +24,7 @@ public sealed class SourceInstallTests(SourceInstallTests.Submodule repository)
     [Fact]
     public async Task TheTutorial_PacksWithoutAWarning_AndThePackagesInstall()
     {
-        string pack = Page.Read("docs/tutorial.md").Blocks.First().Code.Split('\n')[0];
+        string pack = Page.Read("docs/start/tutorial.md").Blocks.First().Code.Split('\n')[0];
         User.SeesNoWarning(await repository.TypeAsync(pack));
 
         User.AddFeed(repository["packaged"], "../packages");
@@ -85,6 +85,15 @@ public sealed class SourceInstallTests(SourceInstallTests.Submodule repository)
         string output = await repository.TypeAsync("dotnet run app.cs");
         Assert.StartsWith("Only this program owns \"nightly-report\"", output, StringComparison.Ordinal);
         Assert.EndsWith(Generated, output.Trim(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task ThePoolProgram_RunsAsOneFile()
+    {
+        string last = Page.Read("README.md").Blocks.Last(static b => b.Language == "csharp").Code;
+        User.Write(repository["pool.cs"], $"#:property ArtifactsPath=pool-out\n{last}");
+        string output = await repository.TypeAsync("dotnet run pool.cs");
+        Assert.Contains("Fibonacci(39) is 63245986, from ", output, StringComparison.Ordinal);
     }
 
     private static string Reference(string project) => $"""<ProjectReference Include="{project}" />""";

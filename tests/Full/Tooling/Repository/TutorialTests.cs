@@ -4,7 +4,7 @@ using System.Text.RegularExpressions;
 namespace Repository;
 
 /// <summary>
-/// Follows docs/tutorial.md in one shell: saves each C# block under the path in its first line, runs each shell block,
+/// Follows the tutorial in one shell: saves each C# block under the path in its first line, runs each shell block,
 /// and compares the output with the text block that follows it. The test has its own ports and package feed, and
 /// deadlines that outlast a busy machine.
 /// </summary>
@@ -16,7 +16,7 @@ public sealed partial class TutorialTests(PackedPackages packages)
     [Fact]
     public async Task Tutorial_WorksAsWritten()
     {
-        CodeBlock[] blocks = [.. Page.Read("docs/tutorial.md").Blocks];
+        CodeBlock[] blocks = [.. Page.Read("docs/start/tutorial.md").Blocks];
         Assert.StartsWith("dotnet pack", blocks[0].Code, StringComparison.Ordinal);
         blocks = blocks[1..];
         string script = string.Concat(blocks.Select(static b => $"{AsShell(b)}echo '{EndOfBlock}'\n"));

@@ -176,7 +176,7 @@ public sealed class LostConnectionTests(PostgreSqlServer server) : IClassFixture
 
         string[] listed =
         [
-            .. Tree.Read("docs/metrics.md")
+            .. Tree.Read("docs/reference/metrics.md")
                 .Split('`')
                 .Where(static n => n.StartsWith(Prefix, StringComparison.Ordinal)),
         ];

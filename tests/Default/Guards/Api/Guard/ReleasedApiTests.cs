@@ -30,7 +30,7 @@ public sealed class ReleasedApiTests
         Assert.True(
             breaks.Length == 0,
             "These changes break programs that were written against a release. Keep the old signature as an overload, "
-                + $"and give new members a default body (docs/compatibility.md).\n{string.Join('\n', breaks)}"
+                + $"and give new members a default body (docs/reference/upgrading.md).\n{string.Join('\n', breaks)}"
         );
     }
 
@@ -42,7 +42,7 @@ public sealed class ReleasedApiTests
             Assert.True(
                 Convert.ToHexStringLower(SHA256.HashData(text)) == recorded[0],
                 $"{recorded[1]} was edited. Restore it: only tests/freeze-release.sh writes it. "
-                    + "Additions go into PublicAPI.Unshipped.txt or added.txt (docs/compatibility.md)."
+                    + "Additions go into PublicAPI.Unshipped.txt or added.txt (docs/reference/upgrading.md)."
             );
         });
 

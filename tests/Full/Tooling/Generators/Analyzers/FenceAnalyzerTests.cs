@@ -22,7 +22,7 @@ public sealed class FenceAnalyzerTests
         );
         Assert.Equal(("PAX031", DiagnosticSeverity.Info), (found.Id, found.Severity));
         Assert.Contains(guard, found.GetMessage(), StringComparison.Ordinal);
-        Assert.Contains("docs/fences.md", found.GetMessage(), StringComparison.Ordinal);
+        Assert.Contains("docs/guides/fences.md", found.GetMessage(), StringComparison.Ordinal);
     }
 
     [Theory]

@@ -5,7 +5,7 @@ using Paxtor.Processes;
 namespace Paxtor.Generators.Tests;
 
 /// <summary>
-/// Two versions of a contract call each other, as docs/serialization.md tells: with generated code and without.
+/// Two versions of a contract call each other, as docs/guides/serialization.md tells: with generated code and without.
 /// </summary>
 public sealed class EvolutionTests
 {

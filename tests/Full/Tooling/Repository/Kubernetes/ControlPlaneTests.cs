@@ -96,7 +96,7 @@ public sealed class ControlPlaneTests(ControlPlane plane) : IClassFixture<Contro
             // It cannot remove a default, which has no owner.
             Assert.NotEqual(0, (await site.TryAsync($"{Apply(Present)} {options}")).Code);
             await site.RunAsync(
-                Tree.Read("docs/kubernetes.md")
+                Tree.Read("docs/reference/upgrading.md")
                     .Split('\n')
                     .Single(static l => l.StartsWith("kubectl patch statefulset", StringComparison.Ordinal))
             );

@@ -1,6 +1,6 @@
 namespace Repository;
 
-/// <summary>What a real systemd does to the crash witness. docs/guarantees.md has the same table.</summary>
+/// <summary>What a real systemd does to the crash witness.</summary>
 [Collection(nameof(ContainerImage))]
 [Trait("Run", "Long")]
 public sealed class SystemdWitnessTests(ContainerImage image)

@@ -1,0 +1,22 @@
+namespace Docs;
+
+/// <summary>The manual stays short enough to read. Words are counted as by <c>wc -w</c>.</summary>
+public sealed class SizeTests
+{
+    [Fact]
+    public void Manual_HasAtMost34000Words() =>
+        Assert.InRange(
+            Tree.Files("docs", "*.md").Concat(["README.md", "CHANGELOG.md", "CONTRIBUTING.md"]).Sum(Words),
+            1,
+            34_000
+        );
+
+    [Theory]
+    [InlineData("docs/start")]
+    [InlineData("docs/guides")]
+    [InlineData("docs/deploy")]
+    public void Guide_HasAtMost1200Words(string folder) =>
+        Assert.All(Tree.Files(folder, "*.md"), static guide => Assert.InRange(Words(guide), 1, 1_200));
+
+    private static int Words(string path) => Tree.Read(path).Split().Count(static word => word.Length > 0);
+}
