@@ -227,7 +227,8 @@ module Paxtor =
     /// </summary>
     /// <remarks>
     /// F# proxies are created at run time and allocate on each call. In a contract, declare a default value as
-    /// <c>[&lt;Optional; DefaultParameterValue(1)&gt;] count: int</c>.
+    /// <c>[&lt;Optional; DefaultParameterValue(1)&gt;] count: int</c>. Keep proxies in a list or an
+    /// <c>ImmutableHashSet</c>, since <c>Set</c> needs comparison.
     /// </remarks>
     /// <param name="key">The actor's key, which is unique within its class.</param>
     /// <param name="names">The node's <c>INames</c>.</param>

@@ -36,6 +36,9 @@ public sealed class PoolOptions
     /// never a port. The file is limited to 1 MiB.</para>
     /// <para>A host that is listed twice with the same user gets the workers of both lines, and the sum of the slot
     /// counts that they state.</para>
+    /// <para>Slots can also be written as <c>host:4</c>, <c>4/host</c> or <c>slots=4</c>; set ports in
+    /// <c>~/.ssh/config</c>. Convert a PBS node file, which has a line per core, with
+    /// <c>sort $PBS_NODEFILE | uniq -c | awk '{print $2, $1}'</c>.</para>
     /// </remarks>
     public string? HostsFile { get; set; }
 

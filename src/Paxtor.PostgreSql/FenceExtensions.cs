@@ -30,6 +30,8 @@ public static class FenceExtensions
     /// <para>The commit is up to the caller. If it is cancelled while it waits for a synchronous replica, PostgreSQL
     /// reports success with only a warning (<c>NpgsqlConnection.Notice</c>), and a failover can undo the transaction
     /// together with its token.</para>
+    /// <para>With EF Core's <c>EnableRetryOnFailure</c>, run the transaction in an execution strategy. That retries the
+    /// whole function, so if it tracks entities, start it with <c>ChangeTracker.Clear()</c> and reload them.</para>
     /// </remarks>
     /// <exception cref="StaleTokenException">
     /// A later owner has acquired the lock. The transaction can only be rolled back.

@@ -13,6 +13,12 @@ namespace Paxtor.PostgreSql;
 /// several hosts in the connection string, add <c>Target Session Attributes=primary</c>.</para>
 /// <para>The text of an actor's class and key must fit the table's index: 2,692 bytes, or more if it compresses.
 /// Otherwise <see cref="OpenAsync"/> throws <see cref="StateStoreException"/>, and the activation fails.</para>
+/// <para>The state of an actor with such a key stays in the cluster's store if it was saved there, so move it to a
+/// shorter key before you give the class this store.</para>
+/// <para>If the cluster's data is lost, run <c>paxtor tokens raise --above N</c> with the result of
+/// <c>SELECT max(token) FROM paxtor_state</c>. If the database is lost, restore its backup. To start empty instead, set
+/// the former id, which the error names, and restart the nodes:
+/// <c>UPDATE paxtor_state SET record = decode('5f0c…', 'hex') WHERE name = 'id of this table'</c>.</para>
 /// </remarks>
 public sealed class PostgreSqlStateStore : IStateStore, IDisposable
 {

@@ -10,6 +10,10 @@ public static class TestClusterServiceCollectionExtensions
     /// Adds the application's node to a test cluster, overriding its quorum, engine, security and file settings. Call
     /// it in the test, in addition to the application's own <c>AddPaxtor</c>.
     /// </summary>
+    /// <remarks>
+    /// For a worker service without endpoints, <c>WebApplicationFactory</c> also needs
+    /// <c>web.Configure(_ =&gt; { })</c>.
+    /// </remarks>
     /// <param name="services">The services of the application.</param>
     /// <param name="cluster">The cluster, whose clock is registered as the <see cref="TimeProvider"/>.</param>
     /// <param name="node">The node's name, such as <c>web1</c>, or null to generate one.</param>

@@ -11,6 +11,9 @@ namespace Paxtor;
 /// <c>object</c> keep strings, numbers, GUIDs and times, and enums become text.</para>
 /// <para>If one actor propagates another's failure, <see cref="Fault"/> is the root cause, and the inner exception is
 /// the nested <see cref="CallFaultedException"/>.</para>
+/// <para>A copy omits values over 64 KiB, fields or <c>Data</c> entries beyond 100, and keys over 1,024 characters.
+/// With trimming or Native AOT, it has the properties of argument exceptions and of your own non-private types; those
+/// with JSON values need a context. Values that cannot be sent or restored are logged at <c>Debug</c>.</para>
 /// </remarks>
 /// <param name="fault">A description of the exception that the method threw.</param>
 /// <param name="pid">The actor that was called.</param>

@@ -14,6 +14,9 @@ namespace Paxtor;
 /// cannot be deserialized. A slow subscriber delays neither publishers nor other subscribers.</para>
 /// <para>A connection outage of up to 20 s loses nothing, unless the topic moves meanwhile. A moving topic keeps up to
 /// 1,000,000 bytes of subscriptions and unread messages; older messages become a gap.</para>
+/// <para>A subscribed actor that cannot start receives its messages once it can. For its other failures, see
+/// <see cref="IPaxtorTopicHandler{T}"/>. If you reload data after a gap, put ids into the messages to tell which of
+/// them the reload includes.</para>
 /// </remarks>
 /// <example>
 /// <code>

@@ -13,6 +13,8 @@ namespace Paxtor;
 /// next activation has read. A stored state that cannot be read fails the activation.</para>
 /// <para>An exception in a method does not roll back its earlier saves. Unless the method catches the exception of a
 /// failed save, its caller gets a <see cref="CallFaultedException"/>.</para>
+/// <para>A singleton's state belongs to its key. If another node has taken over, a save throws and the service
+/// stops.</para>
 /// </remarks>
 /// <example>
 /// <code>

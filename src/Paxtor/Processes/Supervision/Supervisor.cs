@@ -19,6 +19,7 @@ namespace Paxtor;
 /// <para>In a graceful shutdown, the supervisor has a quarter of <c>Paxtor:StopTimeout</c> to stop its children,
 /// regardless of <see cref="ChildSpec.Shutdown"/>. Then all actors are asked to exit, and after half of that timeout
 /// they are killed.</para>
+/// <para>OTP's <c>simple_one_for_one</c> and automatic shutdown have no equivalent.</para>
 /// </remarks>
 public class Supervisor : ISupervisor, ISupervisorControl, IExitHandler, IProcessStart, IProcessStop, IAsyncDisposable
 {

@@ -61,6 +61,10 @@ public sealed class ProcessAttribute(string? name = null) : Attribute
     /// <para>Kept values make serialization much slower. Give nested objects an <c>Id</c>; otherwise they are matched
     /// by position, their first string or number, and members that end in <c>Id</c>. A value that cannot be matched is
     /// logged and dropped, and one that no save could keep fails the activation.</para>
+    /// <para>A kept value survives even the save of a new, empty state, so raise the version where that would be wrong.
+    /// A helper property with a setter counts as data, and its kept value would undo an old node's save: mark it with
+    /// <c>[JsonIgnore]</c>, which drops the value. Types with <c>[JsonExtensionData]</c> handle unknown members
+    /// themselves.</para>
     /// </remarks>
     public int StateVersion { get; set; }
 }

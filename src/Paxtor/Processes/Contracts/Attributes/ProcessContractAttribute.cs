@@ -13,6 +13,10 @@ namespace Paxtor;
 /// <para>Old and new versions of a contract work together if the new one only adds methods, or parameters with a
 /// default value at the end. A call to a method that the actor lacks throws <see cref="ContractException"/>, unless it
 /// is a virtual actor that can move to a node with that method.</para>
+/// <para>That move requires a <see cref="DurableState{T}"/> or a finite <see cref="NameOptions.IdleTimeout"/>, and no
+/// <see cref="NameOptions.Stays"/>. After one such move, the actor moves only to nodes that have all its current
+/// methods, so remove a method only once nothing calls it. Placement considers a method's name and kind, not its
+/// parameters.</para>
 /// <para>Overloads, default values, generic contracts, and nested and inherited interfaces are supported. An inherited
 /// method belongs to each contract that inherits it. A default value is compiled into the caller, so old callers keep
 /// sending the old one after it changes. A one-way message for a method that the receiving node does not know is logged
@@ -20,10 +24,7 @@ namespace Paxtor;
 /// <para>Numbers, strings, bytes, dates, GUIDs, enums, <c>Pid</c>, <c>ExitReason</c>, <c>FaultInfo</c>,
 /// <c>ProcessRef</c> and <c>ProcessSpec</c> are sent in a compact form, without the serializer. A local <c>DateTime</c>
 /// arrives as the same instant in the receiver's local time.</para>
-/// <para>That move requires a <see cref="DurableState{T}"/> or a finite <see cref="NameOptions.IdleTimeout"/>, and no
-/// <see cref="NameOptions.Stays"/>. After one such move, the actor moves only to nodes that have all its current
-/// methods, so remove a method only once nothing calls it. Placement considers a method's name and kind, not its
-/// parameters.</para>
+/// <para>Other messages are handled while a stream is open, even if the actor is not reentrant.</para>
 /// </remarks>
 /// <example>
 /// <code>

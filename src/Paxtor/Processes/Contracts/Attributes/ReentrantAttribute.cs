@@ -12,6 +12,8 @@ namespace Paxtor;
 /// <para>Await each reentrant call: one that outlives its method blocks the mailbox until it returns. An actor that
 /// exits or moves accepts reentrant calls until its running methods return, so they can overtake messages that wait for
 /// the next activation. A chain tracks up to 64 reentrant actors.</para>
+/// <para>Two independent chains that cross are still a cycle; see
+/// <see cref="ProcessAttribute.FullyInterleaved"/>.</para>
 /// </remarks>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
 public sealed class ReentrantAttribute : Attribute;

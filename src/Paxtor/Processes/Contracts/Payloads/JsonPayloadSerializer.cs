@@ -20,6 +20,15 @@ namespace Paxtor;
 /// classes, whose options are ignored. There, members with <c>[JsonInclude]</c> or <c>[JsonConstructor]</c> must be
 /// public or internal, cache fields and fields of private types need <c>[JsonIgnore]</c>, and subclasses of collections
 /// must be listed in a context.</para>
+/// <para>Such an app also rejects a read-only view of a private field, or a class that receives a stack in its
+/// constructor, unless its project references Paxtor and uses the type in a state, a contract or a context. Contexts
+/// must be public or internal, and in the application or a library that declares actors.</para>
+/// <para>Events, locks, <c>Lazy&lt;T&gt;</c>, caches and computed properties are not part of a value; a state stores a
+/// computed property only with <c>[JsonInclude]</c>. Records and tuples can be dictionary keys if their properties
+/// never change.</para>
+/// <para>A deserialized proxy calls through the node that read it, which needs no <c>AddProcessClient</c>; its
+/// <see cref="CallOptions"/> are not sent. A proxy of a custom registry or another cluster is rejected. With PostgreSQL
+/// and etcd, only their names tell clusters apart.</para>
 /// </remarks>
 public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
 {
@@ -46,7 +55,9 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
     /// is sent. Use the same settings on all nodes.
     /// </summary>
     /// <remarks>
-    /// The options replace the default settings, so set <c>IncludeFields</c> to send tuples and public fields.
+    /// The options replace the default settings, so set <c>IncludeFields</c> to send tuples and public fields. If you
+    /// use a context in an app that has reflection, put defaults on constructor parameters, since generated metadata
+    /// ignores those of <c>init</c> properties.
     /// </remarks>
     /// <param name="options">
     /// The settings. The serializer copies them and adds converters for pids, actor references and exit reasons.
