@@ -1,5 +1,7 @@
 # Three voters of Paxtor's quorum, and an example of an application that uses them. See docs/deploy/kubernetes.md.
 # Put your secret and images into a copy first. deploy/helm/manifest.sh generates this file from the Helm chart.
+# For clients in other namespaces, add the namespace to every name before the first start, as in
+# paxtor-0@paxtor-0.paxtor.infra.
 apiVersion: v1
 kind: Secret
 metadata:

@@ -72,6 +72,7 @@ public sealed class EtcdOptions
     public string? Password { get; set; }
 
     /// <summary>A file with the user's password, instead of <see cref="Password"/>. The default is null.</summary>
+    /// <remarks>It is read for each login, so replace it to rotate the password.</remarks>
     public string? PasswordFile { get; set; }
 
     /// <summary>
@@ -83,6 +84,10 @@ public sealed class EtcdOptions
     /// <summary>
     /// A PEM file with this node's client certificate, followed by its intermediate CAs. The default is null.
     /// </summary>
+    /// <remarks>
+    /// The certificate, key and CA files are read for each new connection. While one is unusable, the node keeps the
+    /// previous version and logs a warning. The key must be RSA or ECDSA, without a passphrase.
+    /// </remarks>
     public string? CertificateFile { get; set; }
 
     /// <summary>

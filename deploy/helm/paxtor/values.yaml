@@ -20,17 +20,21 @@ fullnameOverride: ""
 
 # A Secret of yours, with the output of "paxtor secret new" under the key "secret". Without one, the chart generates it
 # once. Required with "helm template" and Argo CD, which would generate another secret each time.
+# Like the volumes, a generated secret survives upgrades, rollbacks and "helm uninstall".
 existingSecret: ""
 
 # OnDelete: voters restart through files/update-voters.sh, which keeps the majority.
 # RollingUpdate: Kubernetes restarts them, which is known to be safe only in 1.34 with the feature gate
-# MaxUnavailableStatefulSet.
+# MaxUnavailableStatefulSet. Do not rely on the gate in 1.37, which does not count outdated pods that are down:
+# https://github.com/kubernetes/kubernetes/pull/137666
 updateStrategy: OnDelete
 updateJob:
   # An image with sh and kubectl. If it is set, a Job runs files/update-voters.sh after each upgrade and rollback.
+  # Helm's --timeout must then allow about a minute for each voter.
   image: ""
 # How long a restarted voter is ready before the next one restarts. Keep it above the time for which DNS is cached,
 # which is 30 s by default.
+# "kubectl drain" does not wait for it.
 minReadySeconds: 35
 
 # Kubernetes does not allow these to change later.
@@ -54,10 +58,12 @@ metrics:
     enabled: false
     interval: 15s
     labels: {}
+  # The alerts cover all namespaces, so enable them in one release only.
   prometheusRule:
     enabled: false
     labels: {}
 
+# The defaults pass the Pod Security level "restricted".
 podSecurityContext:
   runAsNonRoot: true
   fsGroup: 1654 # The group of the image's user. Set it to null where the platform assigns one.

@@ -26,6 +26,8 @@ public static class PaxtorDashboardEndpointExtensions
     /// response has the header <c>X-Accel-Buffering: no</c> for nginx.</para>
     /// <para>The page shows the last 300 events, and charts of the last five minutes in steps of 5 s. With PostgreSQL
     /// or etcd, it connects to at most 100 nodes for the charts.</para>
+    /// <para>Viewers also see the error messages of jobs. The list of actors has only active ones; to find another,
+    /// enter its whole key. The pools shown are those of this process.</para>
     /// </remarks>
     /// <param name="endpoints">The application.</param>
     /// <param name="pattern">The path of the page.</param>

@@ -12,6 +12,10 @@ namespace Paxtor.Cli.Running;
 /// caller ignores, as under <c>nohup</c>, stay ignored. Linux only; thread-safe. All strings are <see cref="OsText"/>.
 /// </summary>
 /// <param name="arguments">The program and its arguments.</param>
+/// <remarks>
+/// The .NET runtime causes two differences: the soft limit of open files is raised to the hard limit, and an ignored
+/// SIGTERM is no longer ignored.
+/// </remarks>
 internal sealed class UserProgram(IReadOnlyList<string> arguments)
 {
     private const string Shell = "/bin/sh";

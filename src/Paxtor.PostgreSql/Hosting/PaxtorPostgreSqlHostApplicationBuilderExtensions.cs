@@ -24,6 +24,12 @@ public static class PaxtorPostgreSqlHostApplicationBuilderExtensions
     /// there are several databases.</para>
     /// <para><see cref="PostgreSqlEngineOptions"/> describes the section <c>Paxtor:PostgreSql</c>, which applies to all
     /// overloads. Startup fails if a setting is invalid, or if two settings name different databases or engines.</para>
+    /// <para>After a crash or restore, the host's start waits up to 30 s, or a quarter of its <c>StartupTimeout</c> if
+    /// that is less. In its first minute, the node is not ready while an earlier host of its actors has a session but
+    /// does not respond. If the database or its tables are dropped, <c>paxtor.live</c> is unhealthy, but in Production
+    /// only degraded, since a restart could disturb a restore.</para>
+    /// <para>The node never creates the database. While that is missing, a lock request without a timeout throws
+    /// <c>QuorumUnavailableException</c> if it holds up the host's start; other requests wait.</para>
     /// </remarks>
     public static TBuilder UsePaxtorPostgreSql<TBuilder>(this TBuilder builder)
         where TBuilder : IHostApplicationBuilder => Use(builder, static _ => new Call(""));

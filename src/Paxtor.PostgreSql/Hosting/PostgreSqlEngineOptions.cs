@@ -11,7 +11,15 @@ namespace Paxtor.PostgreSql;
 /// <see cref="AccessDeniedException"/>, so that their callers return theirs. With a connection string, it calls
 /// <c>NpgsqlConnection.ClearAllPools</c> after 5 s, and fails the requests only on Linux, if its process still has
 /// connections to that port.</para>
-/// <para>Nodes vacuum the tables every 20,000 changes if their user owns them.</para>
+/// <para>Nodes vacuum the tables every 20,000 changes if their user owns them. At startup they update the routines of
+/// an earlier release if it owns those; otherwise they warn until an administrator runs the setup script again.</para>
+/// <para>A node overrides the isolation level, and raises <c>synchronous_commit</c> to <c>on</c>, for its own
+/// transactions only. Reads wait until the last write is durable, so they too can fail while a synchronous standby is
+/// missing. A node whose writes fail for a TTL gives up its session.</para>
+/// <para>After a failover or restore, locks pause for the longest TTL of any session so far; after a promotion, that
+/// includes the two hours of a debugged node. A user that may not call <c>pg_control_system</c> and
+/// <c>pg_walfile_name</c> pauses after a restart too. Tokens then exceed all earlier ones, unless the server's clock
+/// has gone back.</para>
 /// </remarks>
 public sealed class PostgreSqlEngineOptions
 {
@@ -41,7 +49,8 @@ public sealed class PostgreSqlEngineOptions
     /// The node opens its own connections with the data source's password or token, TLS callbacks and role. It borrows
     /// pooled ones instead, with a warning, if the server is full, if <c>VerifyCA</c> or <c>VerifyFull</c> has no
     /// <c>Root Certificate</c> keyword, or if a password provider on Npgsql 8 is only asynchronous. The pool must
-    /// therefore allow three connections, without multiplexing.
+    /// therefore allow three connections, without multiplexing. While the node borrows, a blocked logger of the data
+    /// source can cost it its session.
     /// </remarks>
     public NpgsqlDataSource? DataSource { get; set; }
 

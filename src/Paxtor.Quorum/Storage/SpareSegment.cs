@@ -145,6 +145,9 @@ internal sealed class SpareSegment : IDisposable
         Math.Clamp(chooseLength(reusedBytes, freeBytes, isAwaited), leastBytes, options.SegmentBytes);
 
     /// <summary>A quota may show only in a refused write. The length reached by then is the real free space.</summary>
+    /// <remarks>
+    /// Such a voter cannot use its reserve, and has no room for a second segment if the quota is 64 to 74 MiB.
+    /// </remarks>
     private void FillWithinQuota(long end, bool isAwaited)
     {
         try

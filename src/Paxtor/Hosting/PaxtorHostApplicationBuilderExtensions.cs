@@ -37,6 +37,10 @@ public static class PaxtorHostApplicationBuilderExtensions
     /// loses the session on the embedded quorum. A node counts as starved from when a work item has waited about 2 s
     /// until one waits less than about 1 s; meanwhile, other nodes are preferred for new actors, singletons and job
     /// runs.</para>
+    /// <para>In Development, a one-node cluster without <c>Listen</c> or a credential opens a loopback port for the
+    /// <c>paxtor</c> command. The port and its secret are in the owner-only file <c>endpoint</c> of the data directory,
+    /// which on Windows inherits the folder's rights. Under <c>dotnet ef</c>, a request goes to the real
+    /// cluster.</para>
     /// </remarks>
     public static TBuilder AddPaxtor<TBuilder>(this TBuilder builder, Action<PaxtorOptions>? configure = null)
         where TBuilder : IHostApplicationBuilder

@@ -18,9 +18,20 @@ namespace Paxtor;
 /// A node of a Paxtor cluster, which provides access to locks, actors and scheduled jobs. Thread-safe.
 /// </summary>
 /// <remarks>
-/// With a host, call <c>builder.AddPaxtor()</c> and inject the node. If it is used before the host starts, the first
-/// request for a lock, actor or job starts it. Without a host, call
-/// <see cref="StartAsync(PaxtorOptions, ILoggerFactory, CancellationToken)"/>.
+/// <para>With a host, call <c>builder.AddPaxtor()</c> and inject the node. If it is used before the host starts, the
+/// first request for a lock, actor or job starts it. Without a host, call
+/// <see cref="StartAsync(PaxtorOptions, ILoggerFactory, CancellationToken)"/>.</para>
+/// <para>The activity source <c>Paxtor</c> has the spans <c>paxtor.lock.acquire</c>, <c>paxtor.lock.release</c>,
+/// <c>paxtor.quorum.request</c>, and <c>paxtor.singleton.start</c>, <c>.stop</c> and <c>.run</c>. An actor message that
+/// is sent in a trace has a span named after its contract and method; activations, timers and reminders have none. If
+/// the nodes listen to that source, <c>Activity.Baggage</c> flows with the message, but OpenTelemetry's
+/// <c>Baggage.Current</c> does not.</para>
+/// <para>Log providers, meter listeners and span exporters run on separate threads, but a blocked sampler delays your
+/// code. A blocked <c>TaskScheduler</c> that you pass to <c>ContinueWith</c> on a lock request can cost the node its
+/// session, so use <c>await</c>.</para>
+/// <para>A plug-in's <c>AssemblyLoadContext</c> can be collected about 2 s after its node is disposed. It stays loaded
+/// while a node or serializer of the host that has handled its types is alive, and permanently if the host shares its
+/// Paxtor but turns off JSON reflection or dynamic code.</para>
 /// </remarks>
 /// <example>
 /// <code>

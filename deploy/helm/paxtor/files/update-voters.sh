@@ -2,6 +2,8 @@
 # Restarts the voters whose pods are older than their StatefulSet, one at a time, and never a ready one while another
 # is unavailable. It evicts the pods, so the disruption budget also orders it with drains and with other runs of itself.
 # It can be interrupted and run again.
+# Kubernetes can report a voter as ready for up to a minute after its machine has failed. While two voters are not
+# ready, the budget refuses to evict any running pod, so delete those that cannot work yourself.
 set -eu
 
 usage() {

@@ -5,9 +5,13 @@ namespace Paxtor;
 
 /// <summary>Options for a Paxtor node.</summary>
 /// <remarks>
-/// With a host, they are read from the configuration section <c>Paxtor</c>, then from <c>ConnectionStrings:paxtor</c>,
-/// and then from the callback of <c>AddPaxtor</c>. Write times as <c>30s</c>, <c>500ms</c> or <c>00:00:30</c>; a number
-/// alone means days. Do not use <c>Bind</c> or <c>Get&lt;T&gt;</c> for this class, since they merge lists by index.
+/// <para>With a host, they are read from the configuration section <c>Paxtor</c>, then from
+/// <c>ConnectionStrings:paxtor</c>, and then from the callback of <c>AddPaxtor</c>. Write times as <c>30s</c>,
+/// <c>500ms</c> or <c>00:00:30</c>; a number alone means days. Do not use <c>Bind</c> or <c>Get&lt;T&gt;</c> for this
+/// class, since they merge lists by index.</para>
+/// <para>An empty time or number keeps the default. Surrounding spaces, quotes and byte order marks are ignored, except
+/// in etcd's prefix and password. Errors and logs redact secrets, private keys and the passwords in URLs and connection
+/// strings, but cannot recognize a bare password in an unrelated setting.</para>
 /// </remarks>
 /// <example>
 /// <code>
@@ -53,6 +57,12 @@ public sealed class PaxtorOptions
     /// <para>A client does not listen by default, and actors on two nodes can reach each other only if at least one
     /// node listens. However, a client that declares actor classes and uses PostgreSQL or a connection string listens
     /// on a free port of the address from which it reaches the cluster.</para>
+    /// <para>If PostgreSQL is on the loopback address or a Unix socket, such a client needs no credential, but without
+    /// one it listens on the loopback address. So set a secret if a proxy in each pod stands in for the
+    /// database.</para>
+    /// <para>Unauthenticated connections get about a fifth of the free file descriptors. <c>ulimit -n</c> must also
+    /// cover about 200 for .NET and the node, two for each peer, and the application's own: .NET aborts with "Out of
+    /// memory." if it has none for a new thread.</para>
     /// </remarks>
     public string? Listen { get; set; }
 
@@ -83,6 +93,9 @@ public sealed class PaxtorOptions
     /// clusters without a restart.</para>
     /// <para>A node that was bootstrapped as <c>single</c> and lists other voters grants nothing until all of them have
     /// responded. It waits like this after every start, until its voters are changed.</para>
+    /// <para>A later configuration source with only some items, such as <c>Paxtor__Quorum__1</c>, overrides those, with
+    /// a warning. An empty value in a file removes the setting; an empty variable removes a string, but not a
+    /// list.</para>
     /// </remarks>
     public IList<string> Quorum { get; } = [];
 
@@ -123,6 +136,8 @@ public sealed class PaxtorOptions
     /// <c>paxtor quorum set</c>.</para>
     /// <para>Use a local disk with room for 1 GiB plus five times the size of the store. A new voter preallocates two
     /// log files of 64 MiB and a reserve of 8 MiB; on a smaller disk it takes less, but allow at least 16 MiB.</para>
+    /// <para>If a majority of the disks is full and the store outgrows those files, new locks and actors are rejected.
+    /// Held locks remain, and the cluster recovers within a minute after space is freed.</para>
     /// </remarks>
     public string? DataDirectory { get; set; }
 
@@ -200,8 +215,15 @@ public sealed class PaxtorOptions
 
     /// <summary>A PEM file with this node's certificate, used instead of a secret. The default is null.</summary>
     /// <remarks>
-    /// It requires <see cref="AuthorityFile"/>. The node rereads the files every 10 s, and warns from 14 days before
-    /// the certificate expires.
+    /// <para>It requires <see cref="AuthorityFile"/>. The node rereads the files every 10 s, and warns from 14 days
+    /// before the certificate expires.</para>
+    /// <para>A subject alternative name identifies the node: the URI <c>paxtor:name@host</c> or the email address
+    /// <c>name@host</c>, or for a client the DNS name or IP address of its host. The URI <c>paxtor-role:member</c> or
+    /// <c>paxtor-role:viewer</c> limits its role, and one or more like <c>paxtor-keys:orders%2F</c> limit a member to
+    /// key prefixes. In a CA certificate, they limit all certificates below it.</para>
+    /// <para>Use an RSA, P-256 or P-384 key. The node shows its certificate to anyone who connects. On Linux, Paxtor's
+    /// TLS versions and cipher suites take precedence over <c>openssl.cnf</c>; FIPS mode is untested. Windows keeps an
+    /// encrypted copy of the key in <c>%APPDATA%\Microsoft\Crypto</c>, which a crash leaves behind.</para>
     /// </remarks>
     public string? CertificateFile { get; set; }
 
@@ -215,7 +237,10 @@ public sealed class PaxtorOptions
     public string? AuthorityFile { get; set; }
 
     /// <summary>A PEM file with certificate revocation lists (CRLs). The default is null.</summary>
-    /// <remarks>Revoking a certificate also closes its connections. CRL dates are ignored.</remarks>
+    /// <remarks>
+    /// Revoking a certificate also closes its connections. CRL dates are ignored. To make a CRL, run
+    /// <c>openssl ca -revoke</c>, then <c>openssl ca -gencrl</c>.
+    /// </remarks>
     public string? RevocationFile { get; set; }
 
     /// <summary>
@@ -263,6 +288,7 @@ public sealed class PaxtorOptions
     /// The witness needs <c>sh</c> and <c>grep</c> and, with PostgreSQL or etcd, other nodes that listen. Failover
     /// falls back to the TTL if the witness is killed with the application, and while child processes are running or a
     /// core dump is being written. Repeated crashes are handled after 1, 2, 4 s and so on.
+    /// <c>systemctl kill --signal=KILL</c> spares the witness only with <c>--kill-who=main</c>.
     /// </remarks>
     public bool SessionWitness { get; set; } = true;
 
@@ -289,6 +315,8 @@ public sealed class PaxtorOptions
     /// <para>In a cluster, it extends the node's lease by two hours, or about one with a member credential on the
     /// embedded quorum. If the process exits, a Development node of the same machine and user with an operator
     /// credential takes over. After a partition, machine failure or reboot, others wait for the lease to expire.</para>
+    /// <para>Set it to attach a debugger to a running member of a cluster. A program without a host counts as
+    /// Development if <c>DOTNET_ENVIRONMENT</c> says so, or if it is a one-node cluster under a debugger.</para>
     /// </remarks>
     public bool? SurvivePauses { get; set; }
 
