@@ -34,7 +34,8 @@ public static class SupervisorServiceCollectionExtensions
         return Add(services, name, () => ProcessSpec.For<Supervisor>(spec), cluster);
     }
 
-    /// <inheritdoc cref="AddSupervisor(IServiceCollection, string, SupervisorSpec, string?)"/>
+    /// <inheritdoc cref="AddSupervisor(IServiceCollection, string, SupervisorSpec, string?)"
+    ///     path="/summary|/remarks|/returns|/exception"/>
     /// <typeparam name="TSupervisor">
     /// A class derived from <see cref="Supervisor"/> without start arguments. This method also registers it.
     /// </typeparam>

@@ -54,7 +54,7 @@ public readonly record struct Pid : IParsable<Pid>
     /// <exception cref="FormatException">The text is not a pid.</exception>
     public static Pid Parse(string s) => Parse(s, null);
 
-    /// <inheritdoc cref="Parse(string)"/>
+    /// <inheritdoc cref="Parse(string)" path="/summary|/remarks|/returns"/>
     /// <param name="s">The text.</param>
     /// <param name="provider">Ignored.</param>
     /// <exception cref="FormatException">The text is not a pid.</exception>
@@ -72,7 +72,7 @@ public readonly record struct Pid : IParsable<Pid>
     /// <returns>Whether the text is a pid.</returns>
     public static bool TryParse([NotNullWhen(true)] string? s, out Pid result) => TryParse(s, null, out result);
 
-    /// <inheritdoc cref="TryParse(string, out Pid)"/>
+    /// <inheritdoc cref="TryParse(string, out Pid)" path="/summary|/remarks|/returns|/exception"/>
     /// <param name="s">The text.</param>
     /// <param name="provider">Ignored.</param>
     /// <param name="result">The pid.</param>

@@ -126,7 +126,7 @@ public interface INames
         }
     }
 
-    /// <inheritdoc cref="Name(LockKey, ProcessSpec, NameOptions)"/>
+    /// <inheritdoc cref="Name(LockKey, ProcessSpec, NameOptions)" path="/summary|/remarks|/returns|/exception"/>
     /// <param name="key">The actor's full key.</param>
     /// <param name="spec">The class and start arguments.</param>
     /// <param name="restart">Overrides <see cref="NameOptions.Restart"/>.</param>

@@ -146,7 +146,8 @@ public abstract class ProcessContext
     /// </exception>
     public abstract IDisposable StartTimer(Func<ValueTask> callback, TimeSpan delay, TimeSpan? period = null);
 
-    /// <inheritdoc cref="StartTimer(Func{ValueTask}, TimeSpan, TimeSpan?)"/>
+    /// <inheritdoc cref="StartTimer(Func{ValueTask}, TimeSpan, TimeSpan?)"
+    ///     path="/summary|/remarks|/returns|/exception"/>
     /// <param name="callback">The callback. If it throws, the actor exits.</param>
     /// <param name="delay">The time until the first run.</param>
     /// <param name="period">The time between the end of one run and the start of the next. Null runs it once.</param>

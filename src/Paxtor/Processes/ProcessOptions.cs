@@ -86,7 +86,7 @@ public sealed class ProcessOptions
     )
         where TProcess : class => Add(typeof(TProcess), configure);
 
-    /// <inheritdoc cref="Add{TProcess}(Action{NameOptions})"/>
+    /// <inheritdoc cref="Add{TProcess}(Action{NameOptions})" path="/summary|/remarks|/returns|/exception"/>
     /// <param name="type">The class.</param>
     /// <param name="configure">Configures the class's virtual actors. Null for the defaults.</param>
     public ProcessOptions Add(

@@ -91,7 +91,6 @@ public sealed record ProcessRef
         };
 
     /// <inheritdoc cref="Of"/>
-    /// <param name="pid">The pid.</param>
     public static implicit operator ProcessRef(Pid pid) => Of(pid);
 
     /// <summary>Returns the pid, the name, or the key with the type of the registry.</summary>

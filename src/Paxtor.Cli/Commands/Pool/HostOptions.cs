@@ -26,14 +26,14 @@ internal sealed class HostOptions
     private readonly Option<string[]> logins = new("--sshlogin", "-S")
     {
         Description =
-            "Hosts as for GNU parallel, separated by commas: [count/][command ][user@]host[:port], or : for this "
-            + "machine. Can be repeated.",
+            "Hosts as for GNU parallel, separated by commas: [@group/][count/][command ][user@]host[:port], or : for "
+            + "this machine. Can be repeated.",
         HelpName = "logins",
     };
 
     private readonly Option<string[]> loginFiles = new("--sshloginfile", "--slf")
     {
-        Description = "A file with one --sshlogin per line. Can be repeated.",
+        Description = "A file with one --sshlogin per line; .. is ~/.parallel/sshloginfile. Can be repeated.",
         HelpName = "file",
     };
 
@@ -45,7 +45,8 @@ internal sealed class HostOptions
 
     private readonly Option<string?> ssh = new("--ssh")
     {
-        Description = "Like --remote-shell, but a command with options, such as 'ssh -i key'.",
+        Description =
+            "Like --remote-shell, but a command with options, such as 'ssh -i key'. Default for logins: $PARALLEL_SSH.",
         HelpName = "command",
     };
 

@@ -49,7 +49,8 @@ public static class FencedFile
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
 
     /// <summary>Atomically creates or replaces a file with UTF-8 text.</summary>
-    /// <inheritdoc cref="WriteAsync(string, Func{Stream, CancellationToken, Task}, LockHandle, CancellationToken)"/>
+    /// <inheritdoc cref="WriteAsync(string, Func{Stream, CancellationToken, Task}, LockHandle, CancellationToken)"
+    ///     path="/remarks|/returns|/exception"/>
     /// <param name="path">The file.</param>
     /// <param name="contents">The text.</param>
     /// <param name="held">The lock that guards the file. It must be exclusive.</param>
@@ -66,7 +67,8 @@ public static class FencedFile
     }
 
     /// <summary>Atomically creates or replaces a file with the given bytes.</summary>
-    /// <inheritdoc cref="WriteAsync(string, Func{Stream, CancellationToken, Task}, LockHandle, CancellationToken)"/>
+    /// <inheritdoc cref="WriteAsync(string, Func{Stream, CancellationToken, Task}, LockHandle, CancellationToken)"
+    ///     path="/remarks|/returns|/exception"/>
     /// <param name="path">The file.</param>
     /// <param name="bytes">The bytes.</param>
     /// <param name="held">The lock that guards the file. It must be exclusive.</param>

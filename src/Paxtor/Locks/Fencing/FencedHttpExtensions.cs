@@ -68,7 +68,7 @@ public static class FencedHttpExtensions
     }
 
     /// <summary>Sends a POST request under a lock.</summary>
-    /// <inheritdoc cref="SendAsync"/>
+    /// <inheritdoc cref="SendAsync" path="/remarks|/returns|/exception"/>
     /// <param name="client">The client.</param>
     /// <param name="uri">The URI, absolute or relative to the client's base address.</param>
     /// <param name="content">The content, such as <c>JsonContent.Create(invoice)</c>.</param>

@@ -19,7 +19,6 @@ public readonly struct Nothing
     }
 
     /// <inheritdoc cref="From(ValueTask)"/>
-    /// <param name="task">The task of the method.</param>
     public static ValueTask<Nothing> From(Task task)
     {
         ArgumentNullException.ThrowIfNull(task);
