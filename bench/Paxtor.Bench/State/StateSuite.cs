@@ -33,11 +33,7 @@ internal sealed class StateSuite : ISuite
         }
 
         List<NameRow> names = [];
-        await AddAsync(
-            "permanent",
-            names,
-            RestartMeasures.RunAsync(options, ProcessSpec.For<Keeper>(), RestartsLimit)
-        );
+        await AddAsync("permanent", names, RestartMeasures.RunAsync(options, ProcessSpec.For<Keeper>(), RestartsLimit));
         await AddAsync("memory", names, MemoryMeasures.RunAsync(options));
         if (names.Count > 0)
             report.Add("state-names", "Permanent names with state, and names without", names, NameRow.Columns);

@@ -18,11 +18,7 @@ internal static class RestartMeasures
     /// <param name="options">The options of the measurement.</param>
     /// <param name="spec">The processes, which record their starts by <see cref="StartLog.Add"/>.</param>
     /// <param name="target">The time in which all should be back.</param>
-    public static async IAsyncEnumerable<NameRow> RunAsync(
-        BenchOptions options,
-        ProcessSpec spec,
-        TimeSpan target
-    )
+    public static async IAsyncEnumerable<NameRow> RunAsync(BenchOptions options, ProcessSpec spec, TimeSpan target)
     {
         await using NameCluster cluster = await NameCluster.StartAsync(options, 3);
         int leader = await cluster.HealthyAsync();

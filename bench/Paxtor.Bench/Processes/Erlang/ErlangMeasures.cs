@@ -53,23 +53,6 @@ internal static class ErlangMeasures
     }
 
     /// <summary>
-    /// Measures <c>global:register_name</c> of new processes, on three nodes. The callers are on one of them, as in our
-    /// measurement.
-    /// </summary>
-    public static async IAsyncEnumerable<ProcessRow> NamesAsync(string erl, string compiler, TimeSpan time)
-    {
-        string milliseconds = ((int)time.TotalMilliseconds).ToString(CultureInfo.InvariantCulture);
-        await using ErlangHost host = await StartAsync(erl, compiler);
-        await foreach (
-            string line in host.RunAsync("names", milliseconds, host.StartNode("far1"), host.StartNode("far2"))
-        )
-        {
-            if (Row(line) is { } row)
-                yield return row;
-        }
-    }
-
-    /// <summary>
     /// Reads a line of figures: what, callers, value, p50 and p99 in microseconds, and the slowest caller's share of
     /// the mean. Null for any other line.
     /// </summary>

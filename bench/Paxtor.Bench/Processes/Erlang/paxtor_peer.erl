@@ -1,8 +1,8 @@
-%% The measurements of the suites "processes" and "names" in Erlang/OTP. Prints a line for each figure: what, callers,
+%% The measurements of the suite "processes" in Erlang/OTP. Prints a line for each figure: what, callers,
 %% value, p50 and p99 in microseconds, and the slowest caller's share of the mean. "-" stands for none.
 -module(paxtor_peer).
 -behaviour(gen_server).
--export([local/1, nodes/1, idle/1, names/1, one/1]).
+-export([local/1, nodes/1, idle/1, one/1]).
 -export([init/1, handle_call/3, handle_cast/2]).
 
 -define(STRIDE, 16).
@@ -43,17 +43,6 @@ one([Time, Callers | Far]) ->
         One = start(Node),
         calls("calls", list_to_integer(Callers), list_to_integer(Time), fun(_) -> add(One) end)
     end).
-
-names([Time | Far]) ->
-    Ms = list_to_integer(Time),
-    measure(fun() ->
-        [true = connect(list_to_atom(Node), 200) || Node <- Far],
-        global:sync(),
-        [calls("global:register_name of new processes", N, Ms, fun(I) -> register_new({N, I, erlang:unique_integer()}) end) || N <- [1, 16, 64]]
-    end).
-
-register_new(Name) ->
-    yes = global:register_name(Name, spawn(fun() -> receive stop -> ok end end)).
 
 idle([_]) ->
     measure(fun() ->

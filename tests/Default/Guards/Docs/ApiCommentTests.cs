@@ -37,7 +37,9 @@ public sealed partial class ApiCommentTests
     [MemberData(nameof(MembersWithCode))]
     public async Task Code_Compiles(string id)
     {
-        string text = string.Concat(Comments[id].Descendants("code").Select(static c => $"```csharp\n{c.Value}\n```\n"));
+        string text = string.Concat(
+            Comments[id].Descendants("code").Select(static c => $"```csharp\n{c.Value}\n```\n")
+        );
         List<string> problems = await CSharpExamples.ProblemsAsync(new Page("example", text));
         Assert.True(problems.Count == 0, string.Join('\n', problems));
     }
@@ -61,6 +63,9 @@ public sealed partial class ApiCommentTests
             select type.FullName!.Replace('+', '.') + member,
         ];
 
-    [GeneratedRegex(@"\b(named\s+process|(permanent|temporary)\s+(name|process)|time-out|back-off)", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(
+        @"\b(named\s+process|(permanent|temporary)\s+(name|process)|time-out|back-off)",
+        RegexOptions.IgnoreCase
+    )]
     private static partial Regex OtherTerm();
 }

@@ -102,7 +102,9 @@ public sealed partial class ReferenceTests
     public void ExitCodes_AreAllListed() =>
         Assert.Equal(
             Surface(@"^exit-code \w+ (\d+)").Select(static m => m.Groups[1].Value).Order(),
-            Rows("docs/reference/commands.md", "code").SelectMany(static r => r[0].Replace(" + n", "").Split(", ")).Order()
+            Rows("docs/reference/commands.md", "code")
+                .SelectMany(static r => r[0].Replace(" + n", "").Split(", "))
+                .Order()
         );
 
     [Fact]
