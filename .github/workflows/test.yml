@@ -4,6 +4,7 @@ on:
   push:
     branches: [main]
   pull_request:
+  workflow_call:
   workflow_dispatch:
   schedule:
     - cron: "17 2 * * *"
@@ -20,8 +21,10 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 240
     env:
-      # The nightly run, and one that is started by hand, take the long tier.
-      LONG: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
+      # The nightly run, one that is started by hand, a release's tag and its pull request take the long tier.
+      LONG: >-
+        ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+        || github.ref_type == 'tag' || startsWith(github.head_ref, 'release/') }}
     container:
       # test.sh installs packages of Debian 12. Ubuntu has Chromium only as a snap. This image adds git, curl and ICU.
       image: buildpack-deps:bookworm

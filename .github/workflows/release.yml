@@ -1,0 +1,54 @@
+name: release
+
+on:
+  push:
+    tags: ["v[0-9]*"]
+
+permissions:
+  contents: read
+
+jobs:
+  # Reports a bad tag, changelog, package or image within minutes, while the tests still run.
+  dry-run:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - run: ./release.sh --dry-run --skip-tests "$GITHUB_REF_NAME"
+
+  # For a tag, this is the long tier. It gets no secrets.
+  test:
+    uses: ./.github/workflows/test.yml
+
+  publish:
+    needs: [dry-run, test]
+    # The image has Docker, Helm, PostgreSQL and the GitHub CLI.
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    environment: release
+    permissions:
+      contents: write
+      packages: write
+      pull-requests: write
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-dotnet@v5
+        with:
+          dotnet-version: 10.0.x
+      - name: Release
+        env:
+          REPOSITORY_URL: ${{ github.server_url }}/${{ github.repository }}
+          GH_TOKEN: ${{ github.token }}
+          REGISTRY_USER: ${{ github.actor }}
+          REGISTRY_TOKEN: ${{ github.token }}
+          NUGET_API_KEY: ${{ secrets.NUGET_API_KEY }}
+        run: REGISTRY="ghcr.io/${GITHUB_REPOSITORY_OWNER,,}" ./release.sh --skip-tests "$GITHUB_REF_NAME"
