@@ -38,6 +38,7 @@ public sealed class PostgreSqlEngineTests(PostgreSqlServer server)
         // Makes the copy pass for the original, whose nodes still run, as in a rolling upgrade.
         await server.ExecuteAsync(
             """
+            DELETE FROM paxtor.paxtor_kv WHERE key = 'origin';
             UPDATE paxtor.paxtor_leases SET renewed_at = now();
             UPDATE paxtor.paxtor_head SET history = paxtor.paxtor_history(), started = pg_postmaster_start_time(),
                 home = tableoid, writer = pg_current_xact_id()::xid

@@ -150,6 +150,7 @@ public sealed class SourceInstallTests(SourceInstallTests.Submodule repository)
                 tar -c --exclude=bin --exclude=obj .editorconfig .git[ai]* Directory.* *.txt *.sln? src templates |
                     tar -xC '{folder["origin"]}'
                 cd '{folder["origin"]}'
+                sed -i 's/<NextRelease>[^<]*/<NextRelease>0.1.0/' src/Version.targets
                 git init -q; git add .; git commit -qm paxtor
                 cd '{this["."]}'
                 git init -q; git commit -qm shop --allow-empty; git tag v9.0.0

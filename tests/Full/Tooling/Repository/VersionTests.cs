@@ -20,6 +20,7 @@ public sealed class VersionTests : IAsyncLifetime
             cp -R --parents .gitattributes Directory.* src/*.props src/*.targets src/commit.txt \
                 src/ProjectReference src/Paxtor.Raft/*.csproj '{folder["origin"]}'
             cd '{folder["origin"]}'
+            sed -i 's/<NextRelease>[^<]*/<NextRelease>0.1.0/' src/Version.targets
             git init -q; git add .; git commit -qm first
             GIT_COMMITTER_DATE=2030-01-02T05:04:05+02:00 git commit -qm second --allow-empty
             """
