@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Paxtor;
 
-// A web API that runs three times, and has one cart for each customer: a named process, on one of the three, which all
+// A web API that runs three times, and has one cart for each customer: a virtual actor, on one of the three, which all
 // of them reach. So any instance answers for any customer, without a database and without sticky sessions.
 //
 //   dotnet run --project samples/Carts

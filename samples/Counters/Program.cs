@@ -65,7 +65,7 @@ public interface ICounter
     ValueTask<Count> IncrementAsync();
 }
 
-/// <summary>A count, the process that counted, and its token.</summary>
+/// <summary>A count, the actor that counted, and its token.</summary>
 public sealed record Count(long Value, Pid By, long Token);
 
 /// <summary>The counter of one key. The cluster keeps the count, so it outlives the node that counts.</summary>

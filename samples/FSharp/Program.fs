@@ -1,4 +1,4 @@
-// Locks, named processes and a pool in F#. One node is a quorum by itself, and keeps nothing.
+// Locks, virtual actors and a pool in F#. One node is a quorum by itself, and keeps nothing.
 //
 //   dotnet run --project samples/FSharp
 
@@ -20,12 +20,12 @@ type Answer =
 
 type State = { Owned: decimal }
 
-/// What a process understands is an interface. No source generator runs in F#, and none is needed.
+/// An actor's contract is an interface. No source generator runs in F#, and none is needed.
 [<ProcessContract("fsharp.account.v1")>]
 type IAccount =
     abstract Handle: command: Command -> Task<Answer>
 
-/// One message at a time: no lock is needed in it. The cluster keeps its state for the next process with its name.
+/// One message at a time: no lock is needed in it. The cluster keeps its state for its next activation.
 [<Process("fsharp.account.v1")>]
 type Account([<StartArgument>] owner: string, state: DurableState<State>, context: ProcessContext) =
     let owned () = (state |> Paxtor.savedOr { Owned = 0m }).Owned

@@ -1,6 +1,6 @@
 using Paxtor;
 
-// Processes on one node: a contract, a class, calls, messages, a stream, an end that others are told of.
+// Actors on one node: a contract, a class, calls, messages, a stream, and monitoring an exit.
 //
 //   dotnet run --project samples/Processes
 
@@ -15,11 +15,11 @@ StartOptions start = new() { Name = "ada", Timeout = TimeSpan.FromMinutes(1) };
 Pid pid = await processes.StartAsync(ProcessSpec.For<Account>("Ada", 100m), start);
 IAccount account = processes.Get<IAccount>(pid);
 
-// A hundred callers at once; the process handles one message at a time, so no lock is needed in it.
+// A hundred callers at once; the actor handles one message at a time, so no lock is needed in it.
 await Task.WhenAll(Enumerable.Range(1, 100).Select(async _ => await account.DepositAsync(1m)));
 Console.WriteLine($"{pid} has {await account.BalanceAsync()}");
 
-// An exception goes to the caller, here and over nodes alike. The process lives on.
+// An exception goes to the caller, local or remote. The actor survives.
 try
 {
     await account.WithdrawAsync(1_000m);
@@ -34,7 +34,7 @@ processes.Get<IAccount>(ProcessRef.Named("ada")).Note("statement printed");
 await foreach (string line in account.HistoryAsync())
     Console.WriteLine($"  {line}");
 
-// Its end is told to whoever asked: links and monitors for processes, a task for other code.
+// Actors observe an exit with links and monitors, and other code with a task.
 Task<ExitReason> end = processes.WaitForExitAsync(pid);
 processes.Exit(pid, ExitReason.Shutdown);
 Console.WriteLine($"{pid} exited: {await end}");

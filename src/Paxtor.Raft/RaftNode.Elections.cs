@@ -17,8 +17,8 @@ public sealed partial class RaftNode
     private int campaigns;
 
     /// <summary>
-    /// The number of ticks until this node campaigns unless it hears from a leader, or <see cref="int.MaxValue"/> if it
-    /// will not campaign. A driver that ticks infrequently uses it to wake up in time.
+    /// The ticks until this node campaigns, unless it hears a leader before; <see cref="int.MaxValue"/> if it will not
+    /// campaign. A driver that ticks seldom uses it to be on time for the campaign.
     /// </summary>
     public int TicksToCampaign =>
         Role == RaftRole.Leader || !Configuration.IsVoter(Id)
@@ -52,10 +52,9 @@ public sealed partial class RaftNode
     private int Moment => Math.Max(1, options.ElectionTicks / 10);
 
     /// <summary>
-    /// Reports a broken connection to the leader, so that this node campaigns after a short random delay instead of a
-    /// full election timeout.
+    /// Handles a broken connection to the leader: this node campaigns after a short random delay instead of a full
+    /// election timeout. If a majority still hears the leader, the pre-vote fails and the leader stays.
     /// </summary>
-    /// <remarks>If a quorum still hears from the leader, the pre-vote fails and the leader is unaffected.</remarks>
     public void LeaderUnreachable()
     {
         if (Role != RaftRole.Follower || Leader == 0)
@@ -69,14 +68,11 @@ public sealed partial class RaftNode
     }
 
     /// <summary>
-    /// Reports a stall of this node or its leader, to which the election timeout adapts; see
-    /// <see cref="RaftOptions.CalmElectionTicks"/>.
+    /// Records that a node was late: this one, because its process or machine stood still, or its leader. A new leader
+    /// may run where this node does now, so both count. A delay of an election timeout or more does not count, because
+    /// it is a failure by any measure.
     /// </summary>
-    /// <param name="ticks">The delay, in ticks.</param>
-    /// <remarks>
-    /// Local stalls count because this node may become the next leader. A delay of a full election timeout or more is a
-    /// failure rather than a stall, and is ignored.
-    /// </remarks>
+    /// <param name="ticks">The delay.</param>
     public void Late(int ticks)
     {
         if (options.CalmElectionTicks == 0 || ticks >= options.ElectionTicks)

@@ -26,8 +26,8 @@ public sealed partial class RaftNode
     private long nextSampleTick;
 
     /// <summary>
-    /// On a leader, the index that the driver's next snapshot must include so that a new member can start from it; 0 if
-    /// <see cref="Snapshot"/> is sufficient.
+    /// On a leader: the index that the driver's next snapshot must contain, because a new member begins with it. 0 if
+    /// <see cref="Snapshot"/> will do.
     /// </summary>
     public ulong SnapshotNeeded
     {
@@ -45,15 +45,14 @@ public sealed partial class RaftNode
     /// </summary>
     public RaftConfiguration? FindConfigurationWith(ulong id) => configurations.LatestWith(id);
 
-    /// <summary>Returns the leader's next step towards a target set of voters.</summary>
-    /// <param name="goal">The target voters. Must not be empty.</param>
+    /// <summary>
+    /// Returns the next step of this leader towards a set of voters: first all of them join as learners, one after the
+    /// other; then voters change one by one, dead ones first and this node last.
+    /// </summary>
+    /// <param name="goal">The nodes that shall vote. There must be one.</param>
     /// <param name="force">
-    /// Whether a step needs only a quorum of the next configuration. If false, all remaining voters must be responsive.
+    /// Whether a majority of the next voters is enough for a step. Otherwise all that stay must be heard.
     /// </param>
-    /// <remarks>
-    /// New members first join as learners, one at a time. The voters then change one at a time: unresponsive ones are
-    /// removed first, and this node last.
-    /// </remarks>
     public RaftMembershipStep NextStep(IReadOnlyCollection<ulong> goal, bool force = false)
     {
         ArgumentNullException.ThrowIfNull(goal);
@@ -192,29 +191,29 @@ public sealed partial class RaftNode
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum RaftMembershipAction
 {
-    /// <summary>The voters already match the target set.</summary>
+    /// <summary>The voters are those of the goal.</summary>
     None,
 
-    /// <summary>Wait for a member to catch up or respond, or for a change to commit.</summary>
+    /// <summary>Nothing can be done before a member has caught up or is heard, or a change is committed.</summary>
     Wait,
 
     /// <summary>Propose a configuration with a new learner.</summary>
     AddLearner,
 
-    /// <summary>Propose a configuration that promotes a learner to voter.</summary>
+    /// <summary>Propose a configuration in which a learner votes.</summary>
     Promote,
 
-    /// <summary>Propose a configuration that removes a member.</summary>
+    /// <summary>Propose a configuration without a member.</summary>
     Remove,
 
-    /// <summary>Transfer leadership to a remaining voter, which then removes this node.</summary>
+    /// <summary>Transfer the leadership to a voter that stays. It then removes this node.</summary>
     Transfer,
 }
 
-/// <summary>A step of a membership change; see <see cref="RaftNode.NextStep"/>.</summary>
+/// <summary>A step towards a set of voters.</summary>
 /// <param name="Action">The kind of step.</param>
 /// <param name="Member">
-/// The member to act on or wait for; 0 if there is none, as when waiting for the last change to commit.
+/// The member that it concerns, or that it waits for; 0 if it waits for the commit of the last change.
 /// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct RaftMembershipStep(RaftMembershipAction Action, ulong Member);

@@ -15,7 +15,7 @@ public sealed partial class RaftNode
 
     /// <summary>Appends an entry to the leader's log.</summary>
     /// <param name="kind">
-    /// <see cref="RaftEntryKind.Normal"/>, or <see cref="RaftEntryKind.Configuration"/> for a membership change.
+    /// <see cref="RaftEntryKind.Normal"/>, or <see cref="RaftEntryKind.Configuration"/> for a change of the members.
     /// </param>
     /// <param name="data">The data. It is not copied.</param>
     /// <param name="index">
@@ -23,8 +23,8 @@ public sealed partial class RaftNode
     /// current term.
     /// </param>
     /// <exception cref="ArgumentException">
-    /// The kind cannot be proposed, or the configuration changes more than one voter, demotes a voter to learner, or
-    /// removes this node.
+    /// The entry has a kind that cannot be proposed, or a configuration that must not follow the current one: more than
+    /// one voter changes, a voter becomes a learner, or this node leaves.
     /// </exception>
     public RaftProposeResult TryPropose(RaftEntryKind kind, ReadOnlyMemory<byte> data, out ulong index)
     {
@@ -54,14 +54,11 @@ public sealed partial class RaftNode
     }
 
     /// <summary>
-    /// Requests a read index: the commit index, returned once a heartbeat round confirms that this node is still the
-    /// leader.
+    /// Requests a read index: the commit index, after a heartbeat round has confirmed that this node still leads. All
+    /// requests of a turn share one round. The round begins when an entry of this term is committed, because only then
+    /// a leader knows what is committed (thesis 6.4).
     /// </summary>
     /// <param name="context">Returned in <see cref="RaftReadState.Context"/>.</param>
-    /// <remarks>
-    /// All requests of a turn share one round. It starts only after an entry of the current term has committed, because
-    /// until then the leader does not know the commit index (Raft thesis, section 6.4).
-    /// </remarks>
     public RaftReadResult RequestReadIndex(ulong context)
     {
         if (Role != RaftRole.Leader)
@@ -72,12 +69,11 @@ public sealed partial class RaftNode
         return RaftReadResult.Accepted;
     }
 
-    /// <summary>Starts transferring leadership to another voter.</summary>
-    /// <returns>False if this node is not the leader, or if the target is this node, a learner or unknown.</returns>
-    /// <remarks>
-    /// The leader rejects proposals, brings the target's log up to date, and then asks it to campaign. The transfer is
-    /// abandoned after an election timeout.
-    /// </remarks>
+    /// <summary>
+    /// Transfers leadership to another voter. This node refuses proposals, sends the target the missing entries, and
+    /// then asks it to campaign. It abandons the transfer after an election timeout.
+    /// </summary>
+    /// <returns>False if this node does not lead, or if the target is this node, a learner or unknown.</returns>
     public bool TransferLeadership(ulong target)
     {
         if (FindFollower(target) is not { IsLearner: false } follower)
@@ -388,7 +384,7 @@ public sealed partial class RaftNode
             found.BecomeProbe(found.PendingSnapshot + 1, paused: true);
     }
 
-    /// <summary>Records that a snapshot transfer failed. It is retried when the follower next responds.</summary>
+    /// <summary>Records that the transfer of a snapshot failed. It begins again when the follower is heard.</summary>
     public void SnapshotFailed(ulong peer)
     {
         if (FindFollower(peer) is { State: RaftPeerState.Snapshot } found)
@@ -418,7 +414,7 @@ public sealed partial class RaftNode
     /// <summary>Adds the missing commit notices to the next output.</summary>
     public void NotifyCommit() => notifyCommit = Role == RaftRole.Leader;
 
-    /// <summary>Whether replication to spare followers is paused; see <see cref="RaftOptions.PaceSpares"/>.</summary>
+    /// <summary>Whether spare followers get no entries for now. See <see cref="RaftOptions.PaceSpares"/>.</summary>
     public bool SparesPause { get; private set; }
 
     /// <summary>Adds the entries that spare followers lack to the next output.</summary>

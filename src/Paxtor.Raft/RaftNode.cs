@@ -23,10 +23,10 @@ namespace Paxtor.Raft;
 //  - Exactly-once proposals. A refused proposal is never in the log; an accepted one may or may not commit.
 
 /// <summary>
-/// A member of a Raft group, which turns messages, ticks and proposals into messages, writes and committed entries; see
-/// <see cref="TakeOutput"/>.
+/// A member of a Raft group. Its inputs are messages, ticks and proposals. Its outputs are messages, writes and
+/// committed entries; see <see cref="TakeOutput"/>. The same inputs and random seed give the same outputs. Not
+/// thread-safe.
 /// </summary>
-/// <remarks>The node is deterministic for given inputs and random seed. It is not thread-safe.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial class RaftNode
 {
@@ -56,12 +56,12 @@ public sealed partial class RaftNode
     private RaftSnapshot? unsealedSnapshot;
     private RaftSnapshot? restore;
 
-    /// <summary>Creates a node from its durable state.</summary>
+    /// <summary>Starts a node with its durable state.</summary>
     /// <param name="options">The settings.</param>
     /// <param name="initial">The durable state. In a new group it is empty.</param>
-    /// <param name="random">The source of election timeout jitter, which is the only use of randomness.</param>
+    /// <param name="random">Spreads the election timeouts. Nothing else is random.</param>
     /// <exception cref="ArgumentException">A setting is out of range.</exception>
-    /// <exception cref="RaftInvariantException">The durable state is inconsistent.</exception>
+    /// <exception cref="RaftInvariantException">The durable state contradicts itself.</exception>
     public RaftNode(RaftOptions options, RaftInitialState initial, Random random)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -109,38 +109,35 @@ public sealed partial class RaftNode
     /// <summary>The leader of <see cref="Term"/>; 0 if this node does not know it.</summary>
     public ulong Leader { get; private set; }
 
-    /// <summary>The index of the last entry known to be committed. It may not be durable on this node yet.</summary>
+    /// <summary>The last entry known to be committed. It may not be durable on this node yet.</summary>
     public ulong Commit { get; private set; }
 
-    /// <summary>
-    /// The index of the last entry delivered to the state machine. It is committed and locally durable.
-    /// </summary>
+    /// <summary>The last entry handed out to be applied. It is committed, and durable on this node.</summary>
     public ulong Applied { get; private set; }
 
-    /// <summary>The index of the last log entry.</summary>
+    /// <summary>The last entry of the log.</summary>
     public ulong LastIndex => log.LastIndex;
 
     /// <summary>The term of the last entry of the log.</summary>
     public ulong LastTerm => log.LastTerm;
 
-    /// <summary>The index of the first entry in memory, or <see cref="LastIndex"/> + 1 if there is none.</summary>
+    /// <summary>The first entry in memory; <see cref="LastIndex"/> + 1 if there is none.</summary>
     public ulong FirstIndex => log.FirstIndex;
 
-    /// <summary>The index of the last entry that is durable on this node.</summary>
+    /// <summary>The last entry that is durable on this node.</summary>
     public ulong DurableIndex => persist.DurableIndex;
 
     /// <summary>
-    /// The current configuration: the last one in the log, even if it is not committed yet (Raft thesis, section 4.1).
+    /// The current configuration: the last one in the log, even if it is not committed yet (thesis 4.1).
     /// </summary>
     public RaftConfiguration Configuration => configurations.Latest;
 
     /// <summary>
-    /// The log index of the current configuration. It is at most the snapshot's index if the configuration comes from
-    /// the snapshot.
+    /// The entry with the current configuration; at most the snapshot's index if the snapshot has it.
     /// </summary>
     public ulong ConfigurationIndex => configurations.LatestIndex;
 
-    /// <summary>The latest snapshot, which is sent to followers that are too far behind.</summary>
+    /// <summary>The latest snapshot. A follower that is too far behind gets it.</summary>
     public RaftSnapshot Snapshot { get; private set; }
 
     /// <summary>The node that leadership is being transferred to; 0 if there is none.</summary>
@@ -170,7 +167,7 @@ public sealed partial class RaftNode
     private bool HearsLeader => Leader != 0 && electionElapsed < patience;
 
     /// <summary>
-    /// Returns the progress of a follower; null if this node is not the leader, or does not know the follower.
+    /// Returns the progress of a follower; null if this node does not lead, or does not know the follower.
     /// </summary>
     public RaftPeerProgress? GetProgress(ulong peer)
     {
@@ -219,14 +216,15 @@ public sealed partial class RaftNode
     }
 
     /// <summary>
-    /// Compacts the in-memory log once the driver's snapshot at the given index is durable. Does nothing unless the
-    /// index is above that of the latest snapshot.
+    /// Removes entries from memory, because the driver's snapshot of this index is durable. Some entries below it stay
+    /// (<see cref="RaftOptions.SnapshotTailEntries"/>). Followers that need older ones get the snapshot. Does nothing
+    /// if the index is not above the latest snapshot.
     /// </summary>
     /// <remarks>
-    /// Up to <see cref="RaftOptions.SnapshotTailEntries"/> entries are retained, and followers that need older ones
-    /// receive the snapshot. A leader also retains the entries that an active follower still needs, up to
-    /// <see cref="RaftOptions.CatchUpBytes"/>. Otherwise, under sustained writes, each snapshot could be obsolete by
-    /// the time it arrives, and the follower would never catch up.
+    /// A leader also keeps the entries that an active follower still needs, up to
+    /// <see cref="RaftOptions.CatchUpBytes"/>. Otherwise a follower could never catch up under steady writes. Example:
+    /// it receives the snapshot of 100. Meanwhile the snapshot of 200 is durable, and the entries up to 200 are
+    /// removed. The follower needs entry 101, so it receives the snapshot of 200, and so on.
     /// </remarks>
     /// <exception cref="ArgumentOutOfRangeException">The index is not applied yet.</exception>
     public void CompactTo(ulong index)
@@ -250,9 +248,7 @@ public sealed partial class RaftNode
         Require(log.OffsetIndex <= Snapshot.Index, "Snapshot and log leave no gap.");
     }
 
-    /// <summary>
-    /// Determines whether this node would install a snapshot. The driver calls it before receiving the data.
-    /// </summary>
+    /// <summary>Whether this node would install a snapshot. The driver asks before it receives the bytes.</summary>
     /// <param name="term">The term of the message that names the snapshot.</param>
     /// <param name="index">The index of the snapshot.</param>
     public bool WantsSnapshot(ulong term, ulong index) => term >= Term && index > Commit && Role != RaftRole.Leader;
@@ -311,7 +307,7 @@ public sealed partial class RaftNode
 
     // Messages, and the rules of terms that apply to all of them.
 
-    /// <summary>Handles a message. Messages may be lost, duplicated, delayed or reordered.</summary>
+    /// <summary>Handles a message. Messages may be lost, copied, late and out of order.</summary>
     /// <exception cref="RaftInvariantException">
     /// The message contradicts a committed entry, is malformed, or is not for this node.
     /// </exception>
@@ -447,8 +443,7 @@ public sealed partial class RaftNode
         sealedIndex < log.LastIndex || unsealedSnapshot is not null || HardState != sealedHardState;
 
     /// <summary>
-    /// Records that all batches up to a sequence number are durable, which releases the messages that depend on them to
-    /// the next output.
+    /// Records that all batches up to a sequence are durable. The next output has the messages that waited for them.
     /// </summary>
     public void Persisted(ulong sequence)
     {
@@ -467,7 +462,7 @@ public sealed partial class RaftNode
             CommitByMajority();
     }
 
-    /// <summary>Collects the pending work for the driver; see <see cref="RaftOutput"/>.</summary>
+    /// <summary>Takes the work that the driver must do; see <see cref="RaftOutput"/>.</summary>
     /// <param name="output">The output to fill. The driver passes the same object in each turn.</param>
     /// <returns>Whether there is any work.</returns>
     public bool TakeOutput(RaftOutput output)

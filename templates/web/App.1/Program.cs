@@ -27,7 +27,7 @@ app.UseExceptionHandler(
     }
 );
 
-// One process per key: each customer has one cart in the whole cluster, and every instance reaches it.
+// A virtual actor: each customer has one cart in the whole cluster, and every instance reaches it.
 app.MapGet("/carts/{customer}", (string customer, INames names) => names.Get<ICart>(customer).ViewAsync());
 app.MapPost("/carts/{customer}/{item}", (string customer, string item, INames names) =>
     names.Get<ICart>(customer).AddAsync(item, 1)

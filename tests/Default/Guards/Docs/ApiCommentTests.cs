@@ -18,6 +18,7 @@ public sealed partial class ApiCommentTests
         from file in CSharpExamples.Assemblies
         where Path.GetFileName(file).StartsWith("Paxtor.", StringComparison.Ordinal)
         let visible = VisibleNames(Assembly.LoadFrom(file))
+        where visible.Count > 0
         from member in XDocument.Load(Path.ChangeExtension(file, ".xml")).Descendants("member")
         let id = member.Attribute("name")!.Value
         where visible.Contains(id[2..].Split('(')[0].Split("``")[0])
