@@ -33,7 +33,7 @@ internal sealed class LimitsSuite : ISuite
         if (options.IsChosen("actors"))
             await ActorsAsync(options.Heap ?? 512);
         if (options.IsChosen("store"))
-            await StoreAsync(options.Heap ?? 2_048);
+            await StoreAsync(options.Heap ?? 2_304);
         report.Add(
             Name,
             "Memory at the limits, in MiB",
@@ -72,7 +72,7 @@ internal sealed class LimitsSuite : ISuite
         await MeasureAsync(cluster, "n1", "voter with their names and states");
     }
 
-    /// <summary>Only two of the three voters run at a time, so that 4 GiB of memory suffice.</summary>
+    /// <summary>Only two of the three voters run at a time, so that 5 GiB of memory suffice.</summary>
     private async Task StoreAsync(int heapMiB)
     {
         await using LimitedCluster cluster = new(3, heapMiB);
