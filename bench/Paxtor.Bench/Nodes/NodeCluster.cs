@@ -13,7 +13,6 @@ internal sealed class NodeCluster : ICluster
     ];
     private readonly ChildProcess[] processes = new ChildProcess[Voters];
     private PaxtorNode? observer;
-    private ChildProcess? spare;
 
     public NodeCluster(BenchOptions options)
     {
@@ -23,8 +22,6 @@ internal sealed class NodeCluster : ICluster
     }
 
     public Target Target => Target.Quorum(voters);
-
-    public ChildProcess this[int index] => processes[index];
 
     public async Task<int> HealthyAsync()
     {
@@ -49,62 +46,6 @@ internal sealed class NodeCluster : ICluster
         }
     }
 
-    /// <summary>
-    /// Waits until a restarted voter works with the others again, and has applied all that they had when this was
-    /// called.
-    /// </summary>
-    public async Task RestartedAsync(int index)
-    {
-        using CancellationTokenSource limit = new(ReadyTimeout);
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(10));
-        string name = $"n{index + 1}@127.0.0.1";
-        long? target = null;
-        bool wasGone = false;
-        while (true)
-        {
-            IReadOnlyList<PaxtorVoterStatus> all = await observer!.GetVotersAsync(limit.Token);
-            target ??= all.Where(v => v.Name != name).Max(static v => v.CommitIndex);
-            // Until the voter was seen as unreachable, its status is that of the killed incarnation.
-            wasGone |= all.Any(v => v.Name == name && !v.IsReached);
-            if (
-                wasGone
-                && all.Any(v => v.Name == name && v is { IsReached: true, HasQuorum: true } && v.AppliedIndex >= target)
-            )
-                return;
-            await timer.WaitForNextTickAsync(limit.Token);
-        }
-    }
-
-    public static string NameOf(int index) => $"n{index + 1}@127.0.0.1";
-
-    /// <summary>Kills a voter, deletes its data, and starts it again.</summary>
-    public async Task LoseDiskAsync(int index)
-    {
-        processes[index].Kill();
-        await processes[index].DisposeAsync();
-        if (!options.Memory)
-            Directory.Delete(Path.Combine(folder, $"n{index + 1}"), recursive: true);
-        Start(index);
-    }
-
-    /// <summary>Starts a node that can become a voter, waits until the leader knows it, and returns its name.</summary>
-    public async Task<string> StartSpareAsync(PaxtorNode client)
-    {
-        const string name = "n4@127.0.0.1";
-        spare = ChildProcess.StartSelf(
-            options.Secret,
-            NodeProcess.Verb,
-            name,
-            string.Join(',', voters),
-            Path.Combine(folder, "n4"),
-            $"127.0.0.1:{FreePorts.Find(1)[0].ToString(System.Globalization.CultureInfo.InvariantCulture)}"
-        );
-        using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(50));
-        while ((await client.Quorum.GetAsync()).Willing.All(static w => w.Name != name))
-            await timer.WaitForNextTickAsync();
-        return name;
-    }
-
     /// <summary>Returns the processor time of each voter, user and system.</summary>
     public TimeSpan[] ProcessorTimes() => [.. processes.Select(static p => p.OwnProcessorTime)];
 
@@ -124,9 +65,7 @@ internal sealed class NodeCluster : ICluster
     {
         if (observer is not null)
             await observer.DisposeAsync();
-        await Task.WhenAll(
-            processes.Append(spare).OfType<ChildProcess>().Select(static p => p.DisposeAsync().AsTask())
-        );
+        await Task.WhenAll(processes.Select(static p => p.DisposeAsync().AsTask()));
         Directory.Delete(folder, recursive: true);
     }
 
