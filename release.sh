@@ -188,6 +188,7 @@ if ! $prerelease; then
 
 - If the checks do not start, approve them, or close and reopen this pull request.
 - They run the long tier, which names any line of tests/Release/exceptions.txt that is no longer needed.
+- If the changelog gained entries after the tag, move them back under Unreleased.
 - Compare each new records.txt with its listing.txt."
     fi
 fi

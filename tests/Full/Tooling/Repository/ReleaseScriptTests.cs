@@ -50,7 +50,10 @@ public sealed class ReleaseScriptTests : IAsyncLifetime
         User.Write(folder["clone/CHANGELOG.md"], "## Unreleased\n\n### Added\n\n- New.\n\n## 1.0.0\n\n- Old.\n");
         User.Write(folder["clone/src/Version.targets"], "<NextRelease>1.0.1</NextRelease>\n");
         User.Write(folder["clone/tests/releases.txt"], "");
-        User.Write(folder["clone/tests/Release/exceptions.txt"], "fails A # a\nskip B # b\nloses C # c\n");
+        User.Write(
+            folder["clone/tests/Release/exceptions.txt"],
+            "fails A # a\nskip B # b\nloses C # c\nskip D # Only this release: d\n"
+        );
         Fake("clone/test.sh");
         Fake("clone/tests/check-packages.sh");
         Fake("clone/tests/freeze-release.sh");
