@@ -50,5 +50,6 @@ while IFS=':()' read -r page _ link; do
 done <<<"$links"
 
 dotnet docfx build --warningsAsErrors --logLevel Warning
+rm ../site/manifest.json # Browsers do not read it, and it has paths of this machine.
 echo "The site is in artifacts/site."
 [ $# -eq 0 ] || exec dotnet docfx serve ../site "${@:2}"

@@ -2,7 +2,18 @@ using Microsoft.CodeAnalysis;
 
 namespace Paxtor.Generators.Protobuf;
 
-/// <summary>Compiles the files in a project's <c>Protos</c> folder. CONTRIBUTING.md describes the result.</summary>
+/// <summary>Compiles the files in a project's <c>Protos</c> folder.</summary>
+/// <remarks>
+/// <code>
+/// package a.b; // C#: Namespace, Kinds   the namespace, and optionally the enum of the frame kinds
+/// message Claim {                        ClaimProto; a hand-written part may implement Validate, which Read calls
+/// // C#: Name after the brace            another name; with a namespace, an existing enum, whose numbers are checked
+/// // Kind 33. above a message            a frame: Write begins with that byte
+/// optional                               nullable, and written even if it is zero
+/// bytes, or a message                    a slice of the input
+/// repeated                               a RepeatedField; write each value with the field's constant
+/// </code>
+/// </remarks>
 [Generator]
 public sealed class ProtoGenerator : IIncrementalGenerator
 {

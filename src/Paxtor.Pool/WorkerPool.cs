@@ -11,7 +11,7 @@ namespace Paxtor;
 
 /// <summary>
 /// A pool of worker processes that run methods of your program on this and other machines. The process that starts the
-/// pool is its master.
+/// pool is its master. <see cref="IPool"/> has the methods that run jobs.
 /// </summary>
 /// <remarks>
 /// <para>Dispose of the pool to stop it. Workers also exit if the master exits or crashes, unless

@@ -24,13 +24,13 @@ public sealed class PoolFileWriter : Stream
         target = processes.Get<IMasterFileWriter>(pid, new CallOptions { Timeout = TimeSpan.FromMinutes(1) });
     }
 
-    /// <inheritdoc/>
+    /// <summary>Always false.</summary>
     public override bool CanRead => false;
 
-    /// <inheritdoc/>
+    /// <summary>Always false.</summary>
     public override bool CanSeek => false;
 
-    /// <inheritdoc/>
+    /// <summary>True until the file is completed or disposed.</summary>
     public override bool CanWrite => !complete && !disposed;
 
     /// <summary>The number of bytes that this writer has written.</summary>
@@ -94,7 +94,7 @@ public sealed class PoolFileWriter : Stream
         WriteAsync(buffer.AsMemory(offset, count)).AsTask().GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002
 
-    /// <inheritdoc/>
+    /// <summary>Has no effect; the file appears on <c>CompleteAsync</c>.</summary>
     public override void Flush()
     {
         // The master has acknowledged each write already.

@@ -7,7 +7,7 @@ namespace Paxtor;
 public static class LockExtensions
 {
     /// <summary>Acquires a lock in the given mode, waiting until it is available.</summary>
-    /// <param name="locks">The locks.</param>
+    /// <param name="locks">The lock service or owner.</param>
     /// <param name="key">The key of the lock.</param>
     /// <param name="mode">The mode.</param>
     /// <param name="timeout">The maximum time to wait; null for no limit.</param>
@@ -30,7 +30,7 @@ public static class LockExtensions
     }
 
     /// <summary>Tries to acquire a lock in the given mode, immediately or within a timeout.</summary>
-    /// <param name="locks">The locks.</param>
+    /// <param name="locks">The lock service or owner.</param>
     /// <param name="key">The key of the lock.</param>
     /// <param name="mode">The mode.</param>
     /// <param name="timeout">The maximum time to wait. The default, zero, does not wait.</param>
@@ -53,7 +53,7 @@ public static class LockExtensions
     /// <summary>
     /// Acquires several locks atomically. Such calls cannot deadlock with each other, whatever the order of their keys.
     /// </summary>
-    /// <param name="locks">The locks.</param>
+    /// <param name="locks">The lock service or owner.</param>
     /// <param name="keys">The keys of the locks, at most 32.</param>
     /// <param name="timeout">The maximum time to wait; null for no limit.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
@@ -74,7 +74,7 @@ public static class LockExtensions
     }
 
     /// <summary>Tries to acquire several locks atomically, immediately or within a timeout.</summary>
-    /// <param name="locks">The locks.</param>
+    /// <param name="locks">The lock service or owner.</param>
     /// <param name="keys">The keys of the locks, at most 32.</param>
     /// <param name="timeout">The maximum time to wait. The default, zero, does not wait.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>

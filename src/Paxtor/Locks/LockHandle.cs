@@ -111,7 +111,7 @@ public abstract class LockHandle : IAsyncDisposable
         }
     }
 
-    /// <inheritdoc/>
+    /// <summary>Releases the lock, or this hold of it if its owner has acquired it several times.</summary>
     public abstract ValueTask DisposeAsync();
 
     /// <summary>

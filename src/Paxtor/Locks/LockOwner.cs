@@ -59,7 +59,7 @@ public abstract class LockOwner : ILocks, IAsyncDisposable
     /// <inheritdoc/>
     public virtual LockOwner CreateOwner() => throw DefaultMember.NotSupported(this, nameof(CreateOwner));
 
-    /// <inheritdoc/>
+    /// <summary>Releases all locks of this owner.</summary>
     public abstract ValueTask DisposeAsync();
 
     /// <summary>Several locks cannot be taken together or not at all by asking for one after the other.</summary>

@@ -49,13 +49,14 @@ public sealed partial class LinkTests
     /// <summary>Help texts, errors and warnings of released builds print these paths.</summary>
     [Theory]
     [InlineData("docs/engines.md", "docs/deploy/etcd.md")]
+    [InlineData("docs/engines.md", "docs/deploy/switch-engines.md")]
     [InlineData("docs/fences.md", "docs/guides/fences.md")]
     [InlineData("docs/pool.md", "docs/guides/pool.md")]
     [InlineData("docs/switch-engines.md", "docs/deploy/switch-engines.md")]
     public void PathOfARelease_LeadsToItsPage(string printed, string page)
     {
         Assert.True(IsRedirect(printed));
-        Assert.Equal([page], Targets(Page.Read(printed)));
+        Assert.Contains(page, Targets(Page.Read(printed)));
     }
 
     /// <summary>Released alerts and analyzers link to anchors in these, which a redirect would lose.</summary>
@@ -83,7 +84,7 @@ public sealed partial class LinkTests
             : Tree.Relative(Path.GetFullPath(Path.Combine(Tree.Root, page.Path, "..", target)));
 
     private static bool IsRedirect(string path) =>
-        Tree.Read(path).StartsWith("---\nredirect_url: ", StringComparison.Ordinal);
+        Tree.Read(path).Split() is ["---", "redirect_url:", ..] or ["#", "Moved", ..];
 
     private static bool Exists(string target)
     {
