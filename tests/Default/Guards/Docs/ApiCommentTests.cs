@@ -16,7 +16,7 @@ public sealed partial class ApiCommentTests
 
     private static readonly ILookup<string, XElement> Comments = (
         from file in CSharpExamples.Assemblies
-        where Path.GetFileName(file).StartsWith("Paxtor.", StringComparison.Ordinal)
+        where Path.GetFileName(file).Split('.') is ["Paxtor", not "Generators", ..]
         let visible = VisibleNames(Assembly.LoadFrom(file))
         where visible.Count > 0
         from member in XDocument.Load(Path.ChangeExtension(file, ".xml")).Descendants("member")

@@ -103,6 +103,7 @@ public sealed class ReleaseScriptTests : IAsyncLifetime
             +<NextRelease>1.2.4</NextRelease>
             -fails A # a
             -loses C # c
+            -skip D # Only this release: d
             +{(await TypeAsync("git rev-parse HEAD"))[..8]} # 1.2.3
 
             """,
