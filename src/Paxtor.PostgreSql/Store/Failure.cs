@@ -13,7 +13,7 @@ internal enum FailureKind
     /// <summary>Nothing happened, because this server cannot be used. The connection is closed.</summary>
     Unusable,
 
-    /// <summary>Nothing happened, and the connection works.</summary>
+    /// <summary>Nothing happened, and the server works.</summary>
     Rejected,
 
     /// <summary>Nothing happened, because of the login or the privileges.</summary>

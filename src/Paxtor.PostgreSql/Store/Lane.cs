@@ -144,10 +144,10 @@ internal sealed class Lane : IDisposable
         Endpoint = endpoint ?? Endpoint;
         Failure = isConnected ? null : failure;
         // A server may accept connections, and fail every call.
-        if (!isConnected)
-            failures = Math.Min(failures + 1, 10);
-        else if (wasConnected)
+        if (wasConnected && (isConnected || failure?.Kind == FailureKind.Rejected))
             failures = 0;
+        else if (!isConnected)
+            failures = Math.Min(failures + 1, 10);
         // At once, then after 40 ms, 80 ms and so on.
         TimeSpan pause = failures > 1 ? ConnectBackoff.Delay(failures - 2) : TimeSpan.Zero;
         timer.Arm(isConnected ? CheckInterval : Backoff.Jitter(pause * Pace, loop.Random));
@@ -250,7 +250,7 @@ internal sealed class Lane : IDisposable
 #pragma warning restore CA1031
             {
                 Failure failed = Failure.Of(e, lane.settings);
-                if (link is not null && (failed.ClosesConnection || endpoint is null))
+                if (link is not null && (failed.ClosesConnection || link.IsClosed || endpoint is null))
                 {
                     // The server may no longer be the primary.
                     if (

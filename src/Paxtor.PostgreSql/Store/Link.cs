@@ -47,6 +47,9 @@ internal sealed class Link : IDisposable
 
     public string Endpoint => $"{connection.Host}:{connection.Port}";
 
+    /// <summary>Npgsql closes the connection after some errors that the server survives, such as a full disk.</summary>
+    public bool IsClosed => connection.State == System.Data.ConnectionState.Closed;
+
     /// <summary>Whether the connection returns to the application's pool.</summary>
     private bool IsBorrowed => new NpgsqlConnectionStringBuilder(connection.ConnectionString).Pooling;
 

@@ -56,9 +56,13 @@ public sealed class FullDiskTests : IAsyncLifetime
         PaxtorNode node = load.Nodes[0];
         Fill();
 
-        QuorumUnavailableException refused = await Assert.ThrowsAsync<QuorumUnavailableException>(() => PutAsync(node));
-        Assert.IsType<NoQuorumException>(refused.InnerException);
-        Assert.Contains("No space left", refused.Message, StringComparison.Ordinal);
+        // Npgsql closes the connection after each refusal, which must not make the next outcome unknown.
+        for (int i = 0; i < 5; i++)
+        {
+            var refused = await Assert.ThrowsAsync<QuorumUnavailableException>(() => PutAsync(node));
+            Assert.IsType<NoQuorumException>(refused.InnerException);
+            Assert.Contains("No space left", refused.Message, StringComparison.Ordinal);
+        }
 
         // Small writes may still find room, which clears the problem.
         await Wait.UntilAsync(async () =>
