@@ -368,6 +368,8 @@ internal sealed partial class ProcessCell
             had.Scope = null;
             had.Services = null;
             had.Timers = null;
+            // Under the lock, or the NoProcess that answers a repeated link could overtake the reason.
+            NotifyRemoteLinks(links, reason);
         }
 
         DropMonitors(monitors);

@@ -292,6 +292,17 @@ internal sealed partial class ProcessCell
         }
     }
 
+    private void NotifyRemoteLinks(Dictionary<Pid, LinkState>? links, ExitReason reason)
+    {
+        if (links is null)
+            return;
+        foreach ((Pid other, LinkState state) in links)
+        {
+            if (state is { IsActive: true, CrossClusterEnd: null } && !runtime.IsOfThisNode(other))
+                runtime.Signals.SendRemote(other.Node, new ProcessSignal(SignalKind.LinkExit, Pid, other, 0, reason));
+        }
+    }
+
     private void NotifyLinks(Dictionary<Pid, LinkState>? links, ExitReason reason)
     {
         if (links is null)
@@ -303,8 +314,6 @@ internal sealed partial class ProcessCell
                 continue;
             if (state.CrossClusterEnd is { } crossCluster)
                 crossCluster.OnExit(reason);
-            else if (!runtime.IsOfThisNode(other))
-                runtime.Signals.SendRemote(other.Node, new ProcessSignal(SignalKind.LinkExit, self, other, 0, reason));
             else
                 runtime.Find(other)?.OnLinkExit(self, reason);
         }
