@@ -15,7 +15,7 @@ dotnet tool restore >/dev/null
 dotnet restore Packages.slnf -v q
 # docfx compiles the libraries itself, with these source generators.
 for project in Paxtor.Generators{,.CodeFixes,.Protobuf}; do
-    dotnet build src/$project -c Release --no-restore -v q -clp:NoSummary
+    dotnet build "src/$project" -c Release --no-restore -v q -clp:NoSummary
 done
 
 rm -rf artifacts/site artifacts/site-source
