@@ -10,12 +10,7 @@ if ! commit=$(git rev-parse --verify --quiet "$release^{commit}"); then
     exit 1
 fi
 # The other programs test internals, or need a browser, the compiler or Aspire.
-if [ "$release" = c6a6bca0 ]; then
-    folders=(tests/Paxtor{,.{AspNetCore,Cli,Contexts,DistributedLock,EntityFrameworkCore,Etcd,FSharp,Pool,PostgreSql}})
-    folders+=(tests/Paxtor.Testing)
-else
-    folders=(tests/Default/{Cli,Engines,FSharp,Integrations,Paxtor,Pool,Simulator})
-fi
+folders=(tests/Default/{Cli,Engines,FSharp,Integrations,Paxtor,Pool,Simulator})
 
 archive=$PWD/artifacts/releases/$commit-tests-$(cksum <<<"${folders[*]}" | cut -d ' ' -f 1).tar
 if [ ! -f "$archive" ]; then

@@ -8,6 +8,4 @@ archive=$(tests/Release/build.sh)
 tree=$(mktemp -d)
 trap 'rm -rf "$tree"' EXIT
 tar -xf "$archive" -C "$tree"
-# A sample's settings, which the build copies here. Commands that are tested without settings would find them.
-rm -f "$tree"/tests/Paxtor.Cli/bin/Release/*/appsettings.json
 tests/Release/bin/Release/net10.0/Release "$tree" "$@"

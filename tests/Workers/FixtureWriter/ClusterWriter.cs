@@ -66,6 +66,13 @@ internal sealed partial class ClusterWriter(
         await RunJobsAsync(host);
         await ElectAsync(host);
 #endif
+#if !BEFORE_FOURTH_RELEASE
+        if (voters > 1)
+        {
+            await FollowAsync();
+            await CancelRunAsync(host);
+        }
+#endif
         await host.DisposeAsync();
 
         if (voters == 1)

@@ -63,6 +63,10 @@ public static class Jobs
     internal static Task<IHost> StartLeaderAsync(Action<PaxtorOptions> configure) =>
         StartHostAsync(configure, static services => services.AddClusterSingleton<Endless>("leader"));
 
+    /// <summary>Starts a node with a job that is due, and runs until it is cancelled.</summary>
+    internal static Task<IHost> StartEndlessAsync(Action<PaxtorOptions> configure, string key) =>
+        StartHostAsync(configure, services => services.AddClusterSingleton<Endless>(key, Past));
+
     private static async Task<IHost> StartHostAsync(Action<PaxtorOptions> configure, Action<IServiceCollection> add)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);

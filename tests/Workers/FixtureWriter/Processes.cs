@@ -105,3 +105,27 @@ public sealed class Alarm(ProcessContext context) : IAlarm, IReminderHandler
     public ValueTask OnReminderAsync(Reminder reminder) => throw new InvalidOperationException("The bell is broken.");
 }
 #endif
+
+#if !BEFORE_FOURTH_RELEASE
+[ProcessContract("follower.v1")]
+public interface IFollower
+{
+    ValueTask FollowAsync(ICart cart);
+}
+
+/// <summary>Has a reference to a cart as its state, and saves each message of a topic in that cart.</summary>
+[Process("follower.v1")]
+public sealed class Follower(DurableState<ICart> followed) : IFollower, IPaxtorTopicHandler<Basket>
+{
+    public const string Key = "follower";
+    public const string Topic = "offers";
+
+    public static void Declare(PaxtorOptions options) =>
+        options.Processes.Add<Cart>().Add<Follower>().AddPaxtorTopic<Basket>("baskets.v1");
+
+    public ValueTask FollowAsync(ICart cart) => followed.SaveAsync(cart);
+
+    public ValueTask OnTopicMessageAsync(PaxtorTopicMessage<Basket> message, CancellationToken cancellationToken) =>
+        message.IsGap ? ValueTask.CompletedTask : followed.Value!.SaveAsync(message.Value);
+}
+#endif

@@ -34,5 +34,10 @@ await cli.RunAsync(["pool", "map", "-j", "1", "--joblog", quoted, .. Samples.Quo
 await new ClusterWriter(cli, work, fixtures, voters: 0, firstPort: 34420, secret: null).WriteOnPostgreSqlAsync();
 #endif
 
+#if !BEFORE_FOURTH_RELEASE
+string lines = Path.Combine(fixtures, "joblog-lines");
+await cli.RunAsync(["pool", "map", "-j", "1", "--joblog", lines, .. Samples.CommandWithLineBreak]);
+#endif
+
 // The nodes still run, and hold their locks.
 Environment.Exit(0);

@@ -39,6 +39,9 @@ public static class Samples
     /// <summary>A template and inputs for <c>pool map</c>, whose job log has them with quotes.</summary>
     public static IReadOnlyList<string> QuotedCommands { get; } = ["echo {} \"{}\"", ":::", "a:b", "it's", "two words"];
 
+    /// <summary>A template and an input for <c>pool map</c>, whose line break is a null byte in the job log.</summary>
+    public static IReadOnlyList<string> CommandWithLineBreak { get; } = ["echo", ":::", "two\nlines"];
+
     /// <summary>Too long for the index of the PostgreSQL engine, which then holds its start and a hash.</summary>
     public static LockKey LongKey => new string('k', 2000);
 

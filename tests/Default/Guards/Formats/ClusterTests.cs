@@ -24,6 +24,20 @@ public sealed class ClusterTests : IDisposable
     }
 
     [Theory]
+    [MemberData(nameof(Fixture.ReleasesWithTopics), MemberType = typeof(Fixture))]
+    public async Task StoredSubscriber_GetsMessages_AndCallsItsStoredReference(string release)
+    {
+        Fixture fixture = new(release, Voters: 3);
+        await using Cluster cluster = await Cluster.StartAsync(fixture.Unpack(folder), fixture.Secret);
+        PaxtorNode reader = await cluster.JoinAsync("reader", Follower.Declare);
+        Basket offer = new("figs", 7);
+
+        await reader.Names.GetTopic<Basket>(Follower.Topic).PublishAsync(offer);
+
+        await Wait.UntilAsync(async () => await reader.Names.Get<ICart>("changed").ReadAsync() == offer);
+    }
+
+    [Theory]
     [MemberData(nameof(Fixture.Releases), MemberType = typeof(Fixture))]
     public async Task Backup_IsRestoredWhole_AndTokensGrow(string release)
     {

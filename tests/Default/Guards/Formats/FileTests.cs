@@ -68,6 +68,16 @@ public sealed partial class FileTests : IDisposable
         );
     }
 
+    [Theory]
+    [MemberData(nameof(Fixture.ReleasesWithTopics), MemberType = typeof(Fixture))]
+    public async Task JobLog_WithALineBreak_IsResumed(string release)
+    {
+        File.Copy(new Fixture(release).Common("joblog-lines"), folder["old"]);
+        string[] resume = ["pool", "map", "--joblog", "old", "--dry-run", "--resume"];
+
+        Assert.Equal("echo new\n", await Cluster.RunAsync([.. resume, .. Samples.CommandWithLineBreak, "new"], folder));
+    }
+
     private static string WithoutHostAndTimes(string log) => HostAndTimes().Replace(File.ReadAllText(log), "\t");
 
     [GeneratedRegex(@"\t[^\t]+\t\d{10}\.\d{3}\t[ \d]{6}\.\d{3}\t")]

@@ -19,6 +19,9 @@ public sealed record Fixture(string Release, int Voters = 1)
     /// <summary>The releases for which <see cref="HasJobs"/> holds.</summary>
     public static TheoryData<string> ReleasesWithJobs => [.. All.Skip(2)];
 
+    /// <summary>The first three releases have no topics, actor references or line breaks in job logs.</summary>
+    public static TheoryData<string> ReleasesWithTopics => [.. All.Skip(3)];
+
     public static MatrixTheoryData<string, int> Clusters => new(All, [1, 3]);
 
     /// <summary>The first release has no states, roles, fences, job logs or keys of members.</summary>
