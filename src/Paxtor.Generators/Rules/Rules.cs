@@ -169,6 +169,13 @@ internal static class Rules
         Processes
     );
 
+    public static readonly DiagnosticDescriptor MissingHandler = Error(
+        "PAX028",
+        "Handler is not implemented",
+        "{0} implements {1}, but neither overload of {2}: add the one that takes a CancellationToken",
+        Processes
+    );
+
     public static readonly DiagnosticDescriptor NeverReleased = Warning(
         "PAX030",
         "Lock is never released",

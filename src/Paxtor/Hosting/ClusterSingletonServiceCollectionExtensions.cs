@@ -2,7 +2,6 @@ using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Paxtor;
 using Paxtor.Foundation.Time;
@@ -38,10 +37,10 @@ public static class ClusterSingletonServiceCollectionExtensions
     /// <exception cref="InvalidOperationException">Another singleton has this key.</exception>
     /// <exception cref="ArgumentException">The key is the default value, or an option is invalid.</exception>
     /// <remarks>
-    /// <para>Host startup waits for neither the election nor a quorum. On graceful shutdown, the service stops first,
-    /// and then the node that has waited longest takes over immediately. After a crash, the takeover waits for the
-    /// session TTL, unless <see cref="PaxtorOptions.SessionWitness"/> reports the crash. An elected node whose thread
-    /// pool is starved yields to the next one.</para>
+    /// <para>A node joins the election once its host has started. When a graceful shutdown begins, the service is
+    /// stopped, and then the node that has waited longest takes over immediately. After a crash, the takeover waits for
+    /// the session TTL, unless <see cref="PaxtorOptions.SessionWitness"/> reports the crash. An elected node whose
+    /// thread pool is starved yields to the next one.</para>
     /// <para>If the node loses its session, the stopping token is cancelled before another node can take over, unless
     /// the process is paused. By default, a service that does not stop in time terminates the process; see
     /// <see cref="ClusterSingletonOptions.OnLost"/>.</para>
@@ -84,10 +83,11 @@ public static class ClusterSingletonServiceCollectionExtensions
     /// idempotent.</para>
     /// <para>If no node is running at a due time, the job runs at the next start, once for the latest time missed
     /// (<see cref="ClusterSingletonOptions.WhenMissed"/>).</para>
-    /// <para>A run that returns because its stopping token was cancelled counts as interrupted. If a run overruns the
-    /// next due time, the next run starts right after it, for the latest due time. One node keeps the leadership
-    /// between runs, unless <see cref="SingletonCompletion.HandOver"/> makes the nodes take turns. The data of the
-    /// health check <c>paxtor.singletons</c> shows the next due time on that node.</para>
+    /// <para>At shutdown, a run has <see cref="PaxtorOptions.StopTimeout">time to finish</see>. One that returns after
+    /// its stopping token was cancelled counts as interrupted.</para>
+    /// <para>If a run overruns the next due time, the next run starts right after it, for the latest due time. One node
+    /// keeps the leadership between runs, unless <see cref="SingletonCompletion.HandOver"/> makes the nodes take turns.
+    /// The data of the health check <c>paxtor.singletons</c> shows the next due time on that node.</para>
     /// <para>After a change of schedule, an interrupted run is first repeated for its own due time, unless
     /// <see cref="ClusterSingletonOptions.WhenInterrupted"/> skips it. Another spelling of the same times is not a
     /// change. A <see cref="Schedule.At"/> time before the last run only logs a warning, because it may come from an
@@ -196,26 +196,16 @@ public static class ClusterSingletonServiceCollectionExtensions
             !d.IsKeyedService && d.ImplementationInstance is SingletonRegistration other && other.Cluster == cluster
         );
         services.AddSingleton(registration);
-        if (options.OnLost == OnLost.FailFast)
-            services.Configure<PaxtorOptions>(cluster, static o => o.HasFailFastSingleton = true);
+        services.Configure<PaxtorOptions>(cluster, o => o.SingletonChoices.Add(options.ChosenOnLost));
         services.TryAddScoped<SingletonTenureAccessor>();
         services.TryAddScoped(static s => s.GetRequiredService<SingletonTenureAccessor>().Tenure);
         services.AddSingleton<IHostedService>(s => new SingletonRunner(registration, s));
         if (isFirst)
-        {
-            string check = cluster.Length > 0 ? $"paxtor.{cluster}.singletons" : "paxtor.singletons";
-            services
-                .AddHealthChecks()
-                .Add(
-                    new HealthCheckRegistration(
-                        check,
-                        s => new SingletonCheck(cluster, s, BootTimeProvider.Instance),
-                        failureStatus: null,
-                        ["paxtor"]
-                    )
-                );
-        }
-
+            NodeHealth.AddCheck(services, cluster, "singletons", ["paxtor"], s => new SingletonCheck(
+                cluster,
+                s,
+                BootTimeProvider.Instance
+            ));
         return services;
     }
 }

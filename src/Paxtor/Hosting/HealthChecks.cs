@@ -1,4 +1,6 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Options;
 using Paxtor.Processes;
 
 namespace Paxtor.Hosting;
@@ -103,6 +105,28 @@ internal sealed class ReadyCheck(PaxtorNode node) : IHealthCheck
 /// <summary>Describes a node for health checks.</summary>
 internal static class NodeHealth
 {
+    /// <summary>Adds the check <c>paxtor.KIND</c> or <c>paxtor.CLUSTER.KIND</c>, unless the node opts out.</summary>
+    public static void AddCheck(
+        IServiceCollection services,
+        string cluster,
+        string kind,
+        string[] tags,
+        Func<IServiceProvider, IHealthCheck> create
+    )
+    {
+        string name = cluster.Length > 0 ? $"paxtor.{cluster}.{kind}" : $"paxtor.{kind}";
+        services.AddHealthChecks();
+        services
+            .AddOptions<HealthCheckServiceOptions>()
+            .Configure<IOptionsMonitor<PaxtorOptions>>(
+                (checks, nodes) =>
+                {
+                    if (nodes.Get(cluster).HealthChecks)
+                        checks.Registrations.Add(new HealthCheckRegistration(name, create, failureStatus: null, tags));
+                }
+            );
+    }
+
     public static IReadOnlyDictionary<string, object> Data(PaxtorNodeStatus status)
     {
         Dictionary<string, object> data = new(StringComparer.Ordinal)

@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
 using Paxtor.Locks;
 using Paxtor.Loop;
 using Paxtor.Node;
@@ -21,9 +20,10 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
     private readonly string section;
     private readonly IHostEnvironment? environment;
     private readonly ILogger log;
-    private readonly TimeSpan startupTimeout;
+    private readonly HostTimeouts timeouts;
+    private readonly CancellationTokenSource hostStarted = new();
+    private readonly CancellationTokenSource finishTimeOver = new();
     private Task? starting;
-    private volatile bool hasHostStarted;
 
     /// <summary>The token of requests that hold up the host's start. None for those before it.</summary>
     private CancellationToken hostStart;
@@ -43,7 +43,10 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
         log = GuardedLoggerFactory.Of(loggers).CreateLogger("Paxtor.Node");
         DevelopmentPort.Open(options);
         settings = NodeSettings.Read(options);
-        startupTimeout = settings.Engine is null ? default : ReadStartupTimeout(services);
+        timeouts = HostTimeouts.Read(services);
+        // A container without a host would never signal its start.
+        settings.HasHost = services?.GetService(typeof(IHostApplicationLifetime)) is not null;
+        settings.Options.StopTimeout = timeouts.StopTimeout(options);
         Node = new PaxtorNode(settings, loggers, services) { StartOnRequest = StartEarlyAsync };
     }
 
@@ -63,6 +66,12 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
     /// <summary>Whether singletons, jobs and supervisors run.</summary>
     public bool RunsServices => options.Host != HostKind.DocumentTool;
 
+    /// <summary>Signals that the application is ready for work, since all its hosted services have started.</summary>
+    public CancellationToken HostStarted => hostStarted.Token;
+
+    /// <summary>Signals that the host shuts down, and running work has had its time to finish.</summary>
+    public CancellationToken FinishTimeOver => finishTimeOver.Token;
+
     /// <summary>Starts the node for the host, or joins the start that a request has begun.</summary>
     public Task StartAsync(CancellationToken cancellationToken)
     {
@@ -75,9 +84,31 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
         }
     }
 
-    public void OnHostStarted() => hasHostStarted = true;
+    public void OnHostStarted()
+    {
+        Node.SetTakesWork(true);
+        hostStarted.Cancel();
+    }
 
-    public ValueTask DisposeAsync() => Node.DisposeAsync();
+    /// <param name="deadline">Cancelled when the host waits no longer.</param>
+    public void OnHostStopping(CancellationToken deadline)
+    {
+        Node.SetTakesWork(false);
+        finishTimeOver.CancelAfter(timeouts.FinishTime(options));
+        deadline.UnsafeRegister(_ => finishTimeOver.Cancel(), null);
+    }
+
+    /// <summary>Stops the node after its host's services.</summary>
+    /// <param name="deadline">Cancelled when the host waits no longer.</param>
+    public Task StopAsync(CancellationToken deadline) =>
+        Node.StopAsync(options.ChosenStopTimeout is null ? new HostDeadline(FinishTimeOver, deadline) : null);
+
+    public ValueTask DisposeAsync()
+    {
+        // Its timer would keep the services that have registered with it in memory.
+        finishTimeOver.CancelAfter(Timeout.InfiniteTimeSpan);
+        return Node.DisposeAsync();
+    }
 
 #pragma warning disable VSTHRD002 // A container's Dispose throws for a service without this method.
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
@@ -103,8 +134,8 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
             DevelopmentDefaults.IgnoreInGit(settings.DataDirectory, environment, log);
             DevelopmentPort.Publish(options, Node);
             using CancellationTokenSource patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            if (startupTimeout > TimeSpan.Zero)
-                patience.CancelAfter(startupTimeout / 4);
+            if (settings.Engine is not null && timeouts.Startup > TimeSpan.Zero)
+                patience.CancelAfter(timeouts.Startup.Value / 4);
             await Node.SettleAsync(patience.Token).ConfigureAwait(false);
             // An existing test may ask for the application's health at once.
             if (settings.IsSoleVoterOfTest)
@@ -136,7 +167,8 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
         LoopAutoResetEvent pause = new(locks.Loop);
         // The next answer may predate a database that was created just before a request. The one after that cannot.
         (object? seen, LockRequest[] waiting, LockRequest[] stuck) = (null, [], []);
-        for (; !hasHostStarted; await pause.WaitAsync(NodeWarnings.FirstQuorumTime / 2).ConfigureAwait(false))
+        TimeSpan interval = NodeWarnings.FirstQuorumTime / 2;
+        for (; !HostStarted.IsCancellationRequested; await pause.WaitAsync(interval).ConfigureAwait(false))
         {
             if (store.Absence is not { } absence || absence == seen)
                 continue;
@@ -150,16 +182,6 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
                 );
             (seen, waiting, stuck) = (absence, locks.Unanswered, waiting);
         }
-    }
-
-    /// <summary>By name, since this package refers only to the host's abstractions.</summary>
-    private static TimeSpan ReadStartupTimeout(IServiceProvider? services)
-    {
-        const string Host = "Microsoft.Extensions.Hosting.HostOptions, Microsoft.Extensions.Hosting";
-        const string Options = $"Microsoft.Extensions.Options.IOptions`1[[{Host}]], Microsoft.Extensions.Options";
-        return Type.GetType(Options) is { } type && services?.GetService(type) is IOptions<object> host
-            ? Type.GetType(Host)?.GetProperty("StartupTimeout")?.GetValue(host.Value) as TimeSpan? ?? default
-            : default;
     }
 
     private bool IsOf([NotNullWhen(true)] ProcessCell? process) => process?.Runtime.Cluster == settings.Cluster;

@@ -3,16 +3,27 @@ using Microsoft.Extensions.Hosting;
 namespace Paxtor.Hosting;
 
 /// <summary>
-/// Starts a node before the application's hosted services and stops it after them, so that they can use locks from
-/// their start to their end. If the <see cref="HostedNode"/> were registered for this, the container would dispose it
-/// before the services that were registered earlier.
+/// Starts a node before the application's hosted services and stops it after them, so that they can use locks and
+/// actors from their start to their end. The node takes work only in between. If the <see cref="HostedNode"/> were
+/// registered for this, the container would dispose it before the services that were registered earlier.
 /// </summary>
 internal sealed class NodeLifetime(HostedNode hosted) : IHostedLifecycleService
 {
-    public Task StartingAsync(CancellationToken cancellationToken) => hosted.StartAsync(cancellationToken);
+    /// <summary>Some hosts, such as <c>WebHost</c>, call only the two methods of <see cref="IHostedService"/>.</summary>
+    private bool hasLifecycle;
 
-    /// <summary>For hosts that do not call <see cref="StartingAsync"/>.</summary>
-    public Task StartAsync(CancellationToken cancellationToken) => hosted.Node.StartAsync(cancellationToken);
+    public Task StartingAsync(CancellationToken cancellationToken)
+    {
+        hasLifecycle = true;
+        return hosted.StartAsync(cancellationToken);
+    }
+
+    public async Task StartAsync(CancellationToken cancellationToken)
+    {
+        await hosted.Node.StartAsync(cancellationToken).ConfigureAwait(false);
+        if (!hasLifecycle)
+            hosted.OnHostStarted();
+    }
 
     public Task StartedAsync(CancellationToken cancellationToken)
     {
@@ -20,9 +31,13 @@ internal sealed class NodeLifetime(HostedNode hosted) : IHostedLifecycleService
         return Task.CompletedTask;
     }
 
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task StoppingAsync(CancellationToken cancellationToken)
+    {
+        hosted.OnHostStopping(cancellationToken);
+        return Task.CompletedTask;
+    }
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task StoppedAsync(CancellationToken cancellationToken) => hosted.DisposeAsync().AsTask();
+    public Task StoppedAsync(CancellationToken cancellationToken) => hosted.StopAsync(cancellationToken);
 }

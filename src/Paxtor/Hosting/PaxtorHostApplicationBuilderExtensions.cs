@@ -27,10 +27,10 @@ public static class PaxtorHostApplicationBuilderExtensions
     /// the node is a one-node cluster in memory, and runs no singletons, jobs or supervisors.</para>
     /// <para>The node starts before the application's hosted services, without waiting for a quorum, and stops after
     /// them. A lock request or actor call before host startup starts it early, and the request's timeout begins after
-    /// that start. Singletons and jobs still wait for the host.</para>
+    /// that start. Singletons, jobs, reminders and other nodes' new actors wait until the host has started.</para>
     /// <para>Two health checks report the node's role, leader and revision. <c>paxtor.live</c> (tag <c>live</c>) is
     /// unhealthy when the node has failed and needs a restart. <c>paxtor.ready</c> (tag <c>ready</c>) requires a quorum
-    /// and a session; never use it as a liveness probe.</para>
+    /// and a session; never use it as a liveness probe. See <see cref="PaxtorOptions.HealthChecks"/>.</para>
     /// <para>If the application starves the thread pool, the node keeps its session, locks and vote, and still
     /// completes a blocked lock request. Code after an <c>await</c>, actors, singletons, and the node's startup and
     /// shutdown need the pool. So do connections between nodes on Windows, where starvation for longer than the TTL

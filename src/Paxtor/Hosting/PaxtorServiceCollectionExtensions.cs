@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -140,25 +139,11 @@ public static class PaxtorServiceCollectionExtensions
         services.AddKeyedSingleton(key, (s, _) => Hosted(s).Names);
         services.AddKeyedSingleton(key, (s, _) => Hosted(s).Node.Jobs);
 
-        string check = named ? "paxtor." + name : "paxtor";
-        services
-            .AddHealthChecks()
-            .Add(
-                new HealthCheckRegistration(
-                    check + ".live",
-                    s => new LiveCheck(Hosted(s).Node, s.GetService<IHostEnvironment>()?.IsProduction() == true),
-                    failureStatus: null,
-                    ["live", "paxtor"]
-                )
-            )
-            .Add(
-                new HealthCheckRegistration(
-                    check + ".ready",
-                    s => new ReadyCheck(Hosted(s).Node),
-                    failureStatus: null,
-                    ["ready", "paxtor"]
-                )
-            );
+        NodeHealth.AddCheck(services, name, "live", ["live", "paxtor"], s => new LiveCheck(
+            Hosted(s).Node,
+            s.GetService<IHostEnvironment>()?.IsProduction() == true
+        ));
+        NodeHealth.AddCheck(services, name, "ready", ["ready", "paxtor"], s => new ReadyCheck(Hosted(s).Node));
         return services;
 
         HostedNode Hosted(IServiceProvider provider) => provider.GetRequiredKeyedService<HostedNode>(name);

@@ -84,9 +84,11 @@ internal sealed class ServiceTenure(
 #pragma warning restore CA1031
         {
             error = e;
-            run?.SetStatus(ActivityStatusCode.Error, FaultInfo.MessageOf(e));
         }
 
+        tenure.OnCodeEnded?.Invoke();
+        if (error is not null)
+            run?.SetStatus(ActivityStatusCode.Error, FaultInfo.MessageOf(error));
         bool isInterrupted = tenure.Interrupted.IsCancellationRequested && !hasReturned;
         if (isInterrupted)
             run?.SetStatus(ActivityStatusCode.Error, "The run timed out or was cancelled.");

@@ -9,15 +9,13 @@ using Paxtor.State;
 namespace Paxtor.Hosting;
 
 /// <summary>
-/// Runs a singleton in a host. Its start does not wait for the service. Its stop ends the service first, and then
-/// releases the ownership.
+/// Runs a singleton from the moment at which its host has started until it begins to stop. The ownership is released
+/// only after the service has ended, so one that outlasts the host keeps it; see <see cref="Sessions.Session.Straggler"/>.
 /// </summary>
 internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposable
 {
-    /// <summary>
-    /// How long to wait until the store confirms a release, when the host no longer waits for the service.
-    /// </summary>
-    private static readonly TimeSpan ReleaseTimeout = TimeSpan.FromSeconds(2);
+    /// <summary>How long to wait for the service of a host that is disposed without a stop.</summary>
+    private static readonly TimeSpan DisposeTimeout = TimeSpan.FromSeconds(2);
 
     private readonly SingletonRegistration registration;
     private readonly IServiceProvider services;
@@ -28,6 +26,7 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
     private readonly TaskCompletionSource electorEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private SingletonElector? elector;
     private volatile SingletonPhase phaseWithoutElector = SingletonPhase.Waiting;
+    private bool hasBegunStop;
     private Task? stopping;
 
     public SingletonRunner(SingletonRegistration registration, IServiceProvider services)
@@ -60,7 +59,7 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
         return Task.CompletedTask;
     }
 
-    /// <summary>Starts to wait for the ownership. Needs no quorum. Only the node must have started.</summary>
+    /// <summary>Checks the service, and joins the election once the host has started. Needs no quorum.</summary>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         if (!hosted.RunsServices)
@@ -85,29 +84,24 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
         service.Check(registration.Key, null);
         string? application = services.GetService<IHostEnvironment>()?.ApplicationName;
         SingletonMetrics.Publish(registration);
-        await service
-            .Loop.RunOnLoopAsync(() =>
-            {
-                service.Singletons.Add(registration.Key, application, registration.Service);
-                SingletonElector begun = new(service, registration, work, log) { Starvation = Node.Starvation };
-                lock (gate)
-                    elector = begun;
-                // An exception here is an error in Paxtor, and ends the node.
-                LoopTasks.Run(service.Loop, RunElectorAsync(begun));
-            })
-            .WaitAsync(cancellationToken)
-            .ConfigureAwait(false);
+        hosted.HostStarted.UnsafeRegister(_ => service.Loop.Post(s => Elect(s, application), service), null);
     }
 
     public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    /// <summary>Begins the stop, which would otherwise wait until the runs of other jobs have finished.</summary>
+    public Task StoppingAsync(CancellationToken cancellationToken)
+    {
+        BeginStop(letsRunFinish: registration.Schedule is not null, cancellationToken);
+        return Task.CompletedTask;
+    }
 
-    /// <summary>Stops the service, then releases the ownership, so that another node takes over at once.</summary>
+    /// <summary>Waits until the service has stopped, and another node can take over.</summary>
     public Task StopAsync(CancellationToken cancellationToken)
     {
+        BeginStop(letsRunFinish: false, cancellationToken);
         lock (gate)
-            return stopping ??= RunStopAsync(cancellationToken);
+            return stopping ??= WaitForStopAsync(cancellationToken);
     }
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -115,66 +109,80 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
     /// <summary>Called for a host that was not stopped.</summary>
     public async ValueTask DisposeAsync()
     {
-        using CancellationTokenSource limit = new(ReleaseTimeout);
+        using CancellationTokenSource limit = new(DisposeTimeout);
         await StopAsync(limit.Token).ConfigureAwait(false);
     }
 
-    private async Task RunStopAsync(CancellationToken cancellationToken)
+    /// <summary>On the loop.</summary>
+    private void Elect(LockService service, string? application)
+    {
+        SingletonElector begun = new(service, registration, work, log) { Starvation = Node.Starvation };
+        lock (gate)
+        {
+            if (hasBegunStop)
+                return;
+            elector = begun;
+        }
+
+        service.Singletons.Add(registration.Key, application, registration.Service);
+        // An exception here is an error in Paxtor, and ends the node.
+        LoopTasks.Run(service.Loop, RunElectorAsync(begun));
+    }
+
+    /// <summary>Only the first call has an effect.</summary>
+    private void BeginStop(bool letsRunFinish, CancellationToken hurry)
+    {
+        SingletonElector? begun;
+        lock (gate)
+        {
+            if (hasBegunStop)
+                return;
+            hasBegunStop = true;
+            begun = elector;
+        }
+
+        if (begun is null)
+            return;
+        if (letsRunFinish)
+        {
+            begun.Loop.Post(static e => e.StopAfterRun(), begun);
+            hosted.FinishTimeOver.UnsafeRegister(_ => CancelWork(begun, hurry), null);
+        }
+        else
+        {
+            CancelWork(begun, hurry);
+        }
+    }
+
+    private void CancelWork(SingletonElector begun, CancellationToken hurry)
     {
         // The elector must hear of the stop before the service ends, or it would begin another tenure. Its own stop of
         // the work has no token, so the work gets that first.
-        SingletonElector? begun = Volatile.Read(ref elector);
-        begun?.Loop.Post(
+        begun.Loop.Post(
             static s =>
             {
                 s.Work.Stop(s.Hurry);
                 s.Elector.Stop();
             },
-            (Elector: begun, Work: work, Hurry: cancellationToken)
+            (Elector: begun, Work: work, Hurry: hurry)
         );
 
         // Not only through the loop, because it may have ended.
-        work.Stop(cancellationToken);
-        if (begun is null)
-            return;
-        if (await EndsAsync(cancellationToken).ConfigureAwait(false) || Node.Failure?.Error is not null)
-            return;
-        if (!work.IsRunning)
-            return;
-        if (registration.Options.OnLost == OnLost.FailFast)
-        {
-            Node.Failure?.Report(
-                new InvalidOperationException(
-                    $"The singleton {registration} did not stop within the host's HostOptions.ShutdownTimeout, so its "
-                        + "node is terminated (OnLost = FailFast). Its code must stop when its stopping token is "
-                        + "cancelled. With OnLost = Fence, the node would only release ownership."
-                )
-            );
-            return;
-        }
+        work.Stop(hurry);
+    }
 
-        begun.Loop.Post(static k => k.Abandon(), begun);
-        using CancellationTokenSource limit = new(ReleaseTimeout + begun.Loop.StallAllowance);
-        await EndsAsync(limit.Token).ConfigureAwait(false);
+    private async Task WaitForStopAsync(CancellationToken cancellationToken)
+    {
+        if (Volatile.Read(ref elector) is null)
+            return;
+        await electorEnded.Task.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (work.IsRunning)
+            SingletonLogMessages.OutlastsHost(log, registration.Key, registration.Service.Name);
     }
 
     private async ValueTask RunElectorAsync(SingletonElector begun)
     {
         await begun.RunAsync().ConfigureAwait(false);
         electorEnded.SetResult();
-    }
-
-    /// <summary>Waits until the ownership is released and the elector has ended.</summary>
-    private async Task<bool> EndsAsync(CancellationToken limit)
-    {
-        try
-        {
-            await electorEnded.Task.WaitAsync(limit).ConfigureAwait(false);
-            return true;
-        }
-        catch (OperationCanceledException) when (limit.IsCancellationRequested)
-        {
-            return false;
-        }
     }
 }

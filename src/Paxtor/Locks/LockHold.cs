@@ -86,9 +86,6 @@ internal sealed class LockHold(LockAcquisition acquisition, bool mustEndNode) : 
     internal override void WarnOfGuardedWrite(string warning) =>
         acquisition.Service.GuardedWriteWarning.Log(acquisition.Service.Log, warning);
 
-    /// <summary>Cancels <see cref="Lost"/>, before a release that the owner knows nothing of. On the loop.</summary>
-    public ValueTask SignalLostAsync() => acquisition.SignalLostAsync();
-
     /// <summary>Releases the hold, for code that runs on the loop.</summary>
     public ValueTask ReleaseAsync()
     {

@@ -178,9 +178,6 @@ internal abstract class LockOwnership(LockService service, LockOwnerState? owner
         return --holds > 0 ? ValueTask.CompletedTask : ReleaseAllAsync(hold.Trace);
     }
 
-    /// <summary>See <see cref="SessionManager.LoseAsync"/>.</summary>
-    public ValueTask SignalLostAsync() => Service.Sessions.LoseAsync(this, Session!);
-
     /// <summary>
     /// Returns true once when the lock can never be released, since its handle is collected. The first call for a lock
     /// only begins to watch the handle. A lock with <see cref="OnLost.FailFast"/> counts as used while the node lives.
@@ -234,7 +231,7 @@ internal abstract class LockOwnership(LockService service, LockOwnerState? owner
         // the entry is removed.
         _ = Fence;
         HoldEnded();
-        await SignalLostAsync().ConfigureAwait(false);
+        await Service.Sessions.LoseAsync(this, Session!).ConfigureAwait(false);
         // If the session is lost meanwhile, the owner may still work. A release would hide that from the watchdog. Then
         // the node would not end for an owner with OnLost.FailFast, and the next owner would run beside it.
         if (!IsLost)

@@ -35,15 +35,17 @@ public sealed record NameOptions
     public NameRestart Restart { get; set; } = NameRestart.Temporary;
 
     /// <summary>
-    /// What happens if the actor does not exit as requested after its node loses its session. The default is
-    /// <see cref="Paxtor.OnLost.FailFast"/>, which terminates the process if the actor is still running when another
-    /// node may activate it.
+    /// What happens if the actor does not exit as requested after its node loses its session. Unless it is set, the
+    /// <see cref="PaxtorOptions.OnLost"/> of that node applies, and it reads as <see cref="Paxtor.OnLost.FailFast"/>.
     /// </summary>
     public OnLost OnLost
     {
-        get;
-        set => field = Enum.IsDefined(value) ? value : OnLost.FailFast;
-    } = OnLost.FailFast;
+        get => ChosenOnLost ?? OnLost.FailFast;
+        set => ChosenOnLost = Enum.IsDefined(value) ? value : OnLost.FailFast;
+    }
+
+    /// <summary>Null unless <see cref="OnLost"/> is set.</summary>
+    internal OnLost? ChosenOnLost { get; set; }
 
     /// <summary>
     /// Selects the node on which a call activates the actor, from those whose class has the called method. The default
@@ -203,6 +205,12 @@ public sealed record NameOptions
         : TimeSpan.FromMilliseconds(
             Math.Clamp(ms, ShortestIdleTimeout.TotalMilliseconds, LongestIdleTimeout.TotalMilliseconds)
         );
+
+    /// <summary>Reads <see cref="ChosenOnLost"/> from the two flags in which nodes send and store it.</summary>
+    internal static OnLost? ReadOnLost(bool fenced, bool failsFast) =>
+        fenced ? OnLost.Fence
+        : failsFast ? OnLost.FailFast
+        : null;
 
     internal static ArgumentOutOfRangeException Invalid(string option, object value, string range) =>
         new(null, value, $"{nameof(NameOptions)}.{option} must be {range}.");

@@ -31,6 +31,7 @@ internal sealed class NameService : IClusterNames
         Runtime = runtime;
         Starvation = starvation;
         Log = log;
+        DefaultOnLost = sessions.DefaultOnLost;
         ForeignRecords = new ForeignRecordLog(store.Loop, log);
         Claims = new NameClaims(store, sessions);
         Idle = new IdleDeactivation(this);
@@ -68,6 +69,9 @@ internal sealed class NameService : IClusterNames
     public MemberList Members { get; }
 
     public ILogger Log { get; }
+
+    /// <inheritdoc cref="SessionManager.DefaultOnLost"/>
+    public OnLost DefaultOnLost { get; }
 
     public ForeignRecordLog ForeignRecords { get; }
 
@@ -176,6 +180,18 @@ internal sealed class NameService : IClusterNames
         _ = Runtime.StartLocal(ProcessSpec.For<TopicRelay>(), relay, null, null, CancellationToken.None).Preserve();
     }
 
+    /// <summary>Follows the host, which is ready for work between its start and its shutdown.</summary>
+    public void SetTakesWork(bool takesWork)
+    {
+        Host.TakesWork = takesWork;
+        Evacuation.Publish();
+        if (!takesWork)
+            return;
+        Permanents.Resume();
+        foreach (StatefulActivation activation in Host.All.OfType<StatefulActivation>())
+            activation.ResumeReminders();
+    }
+
     public void Close()
     {
         foreach (ITopicFeeds feeds in Topics.Values)
@@ -256,7 +272,7 @@ internal sealed class NameService : IClusterNames
             writer,
             new NameCount(
                 Host.Count,
-                Host.IsLeaving || Host.KeepsOut || Starvation.IsStarved
+                Host.IsLeaving || Host.KeepsOut || !Host.TakesWork || Starvation.IsStarved
                     ? new Dictionary<ulong, int>()
                     : Runtime
                         .Declarations.All.Where(static d => d.Info.StateType is not null)

@@ -174,7 +174,10 @@ internal sealed partial class NodeRuntime
     {
         Watchdog = new ThreadSessionWatchdog(Loop, settings.Session.StopGrace, reason =>
             Failure.Report(new InvalidOperationException(reason))
-        );
+        )
+        {
+            ExitFollowsStop = settings.HasHost,
+        };
         if (settings.Pauses.AwaitsOthers && Network is TcpNetwork tcp)
             pausingMembers = new PausingMembers(Loop, tcp, settings, Engine.DirectoryId, Engine.Keeps, Log);
         Services = new NodeServices(
@@ -281,6 +284,8 @@ internal sealed partial class NodeRuntime
             Network.LocalEndPoint
         );
         Engine.Start(endpoint ?? "");
+        if (settings.HasHost)
+            Names.SetTakesWork(false);
         Services.Start(endpoint ?? "");
         if (Services.Gate is not null && Services.Sessions.Record.Classes.Count > 0)
             Predecessors = new Predecessors(Loop, Services, settings.Name);
@@ -292,7 +297,7 @@ internal sealed partial class NodeRuntime
         Shutdown.AddLeave("releasing its locks", () => Loop.RunOnLoopAsync(() => Services.LockService.CloseAsync()));
         // Actors stop first, since they may need their locks and the quorum until they exit. Each releases its claim,
         // so that it can start elsewhere at once.
-        Shutdown.AddLeave("stopping actors", () => Processes.StopAsync(settings.Options.StopTimeout).AsTask());
+        Shutdown.AddAwaited(StopPhase.Leave, Shutdown.StopActorsAsync);
         Shutdown.AddLeave("stopping virtual actors", () => Loop.RunOnLoopAsync(() => Names.Leave()));
     }
 

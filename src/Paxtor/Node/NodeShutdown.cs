@@ -21,11 +21,18 @@ internal enum StopPhase
     Close,
 }
 
+/// <summary>The time that a host's shutdown leaves for the running handlers of actors.</summary>
+/// <param name="FinishTimeOver">Signals that their tokens must be cancelled.</param>
+/// <param name="Over">Signals that the host waits no longer.</param>
+internal sealed record HostDeadline(CancellationToken FinishTimeOver, CancellationToken Over);
+
 /// <summary>
 /// Stops a node, once. In each phase it runs the steps that the start has added, the last one first. Thread-safe.
 /// </summary>
 internal sealed partial class NodeShutdown(NodeRuntime node)
 {
+    private static readonly TimeSpan WorkPollInterval = TimeSpan.FromMilliseconds(20);
+
     private readonly ConcurrentStack<Step> steps = new();
     private readonly TaskCompletionSource stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -34,6 +41,8 @@ internal sealed partial class NodeShutdown(NodeRuntime node)
 
     /// <summary>The timestamp from which the steps of <see cref="AddLeave"/> share one stop timeout.</summary>
     private long leavingSince;
+
+    private HostDeadline? hostDeadline;
 
     public bool HasBegun => Volatile.Read(ref hasBegun);
 
@@ -50,10 +59,12 @@ internal sealed partial class NodeShutdown(NodeRuntime node)
         AddAwaited(StopPhase.Leave, () => WithinAsync(step(), what, leavingSince));
 
     /// <summary>Shuts down gracefully. See <see cref="PaxtorNode.DisposeAsync"/>.</summary>
-    public async Task LeaveAsync()
+    /// <param name="deadline">Null if the stop timeout also limits running handlers.</param>
+    public async Task LeaveAsync(HostDeadline? deadline)
     {
         if (!Interlocked.Exchange(ref hasBegun, true))
         {
+            hostDeadline = deadline;
             node.Engine.BeginStop();
             leavingSince = node.Loop.Time.GetTimestamp();
             if (node.Failure.Error is null)
@@ -65,6 +76,28 @@ internal sealed partial class NodeShutdown(NodeRuntime node)
         }
 
         await stopped.Task.ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// The step that stops the actors. A host's deadline applies only to the application's work: without a quorum,
+    /// Paxtor's own steps would use up any time, and the last voter of a cluster has none.
+    /// </summary>
+    public async ValueTask StopActorsAsync()
+    {
+        TimeProvider time = node.Loop.Time;
+        node.Processes.BeginStop();
+        if (hostDeadline is not null)
+            await WaitForWorkAsync(hostDeadline.FinishTimeOver).ConfigureAwait(false);
+        TimeSpan waited = time.GetElapsedTime(leavingSince);
+        Task drained = node.Processes.DrainAsync(node.Settings.Options.StopTimeout, waited).AsTask();
+        if (hostDeadline is not null)
+        {
+            await WaitForWorkAsync(hostDeadline.Over).ConfigureAwait(false);
+            if (!hostDeadline.Over.IsCancellationRequested)
+                leavingSince = time.GetTimestamp();
+        }
+
+        await WithinAsync(drained, "stopping actors", leavingSince).ConfigureAwait(false);
     }
 
     /// <summary>Stops at once, as a crash would. Nothing is released or handed over. The data on disk stays.</summary>
@@ -128,6 +161,13 @@ internal sealed partial class NodeShutdown(NodeRuntime node)
         }
 
         stopped.TrySetResult();
+    }
+
+    private async Task WaitForWorkAsync(CancellationToken limit)
+    {
+        // The host's time is real, also in a test cluster.
+        while (!limit.IsCancellationRequested && node.Processes.DoesApplicationWork)
+            await Task.Delay(WorkPollInterval, TimeProvider.System, CancellationToken.None).ConfigureAwait(false);
     }
 
     private async ValueTask RunAsync(StopPhase phase)

@@ -287,9 +287,13 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// Shutdown takes at most <see cref="PaxtorOptions.StopTimeout"/>, plus a moment to close files, sockets and logs.
     /// An <see cref="OnLost.FailFast"/> owner that is still running then has its <c>Lost</c> token cancelled, and gets
     /// one <see cref="PaxtorOptions.SessionMargin"/> to return. If it does not, <see cref="PaxtorOptions.OnFatal"/> is
-    /// called before this method returns.
+    /// called before this method returns. The node of a host leaves it until the session expires, so that the process
+    /// can exit normally. No successor starts meanwhile.
     /// </remarks>
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync() => new(StopAsync(null));
+
+    /// <summary>Disposes the node. A host's deadline extends the stop timeout for running handlers.</summary>
+    internal async Task StopAsync(HostDeadline? deadline)
     {
         Task? begun;
         bool first;
@@ -312,7 +316,7 @@ public sealed class PaxtorNode : IAsyncDisposable
         try
         {
             if (Runtime is { } running)
-                await running.Shutdown.LeaveAsync().ConfigureAwait(false);
+                await running.Shutdown.LeaveAsync(deadline).ConfigureAwait(false);
         }
         finally
         {
@@ -333,6 +337,13 @@ public sealed class PaxtorNode : IAsyncDisposable
             // closes what it has opened.
             return starting ??= Detached.RunAsync(() => RunAsync(cancellationToken));
         }
+    }
+
+    /// <inheritdoc cref="NameService.SetTakesWork"/>
+    internal void SetTakesWork(bool takesWork)
+    {
+        if (Runtime is { } running)
+            running.Loop.Post(running.Names.SetTakesWork, takesWork);
     }
 
     /// <summary>Waits until the node has started. Throws if it could not, or was stopped.</summary>

@@ -18,6 +18,9 @@ internal static partial class StartChecks
         foreach (string warning in settings.Warnings)
             LogWarning(logger, warning);
         CheckServices(settings, services, logger);
+        bool isDevelopment = settings.Options.IsDevelopment ?? PauseSetting.IsDevelopmentProcess();
+        if (!isDevelopment && OnLostSetting.IsUndecided(settings.Options, settings.Declarations))
+            LogOnLost(logger);
     }
 
     /// <summary>Leaves the virtual actors whose constructors need a missing service to other nodes.</summary>
@@ -80,6 +83,15 @@ internal static partial class StartChecks
         Message = "The node {Node} is starting with the engine {Engine}, from {Source}."
     )]
     private static partial void LogEngine(ILogger logger, string node, string engine, string source);
+
+    [LoggerMessage(
+        EventId = 235,
+        Level = LogLevel.Information,
+        Message = "Paxtor:OnLost is not set, so this process is terminated if an actor, singleton or job keeps running "
+            + "after an outage has cost the node its session. Set it to Fence to keep the process alive and rely on "
+            + "fencing tokens, or to FailFast to confirm this default."
+    )]
+    private static partial void LogOnLost(ILogger logger);
 
     [LoggerMessage(EventId = 200, Level = LogLevel.Warning, Message = "{Warning}")]
     private static partial void LogWarning(ILogger logger, string warning);

@@ -1,3 +1,5 @@
+using Paxtor.Foundation;
+
 namespace Paxtor;
 
 /// <summary>Implemented by actors that monitor other actors with <see cref="ProcessContext.Monitor"/>.</summary>
@@ -13,5 +15,23 @@ public interface IDownHandler
     /// The exit reason, <see cref="ExitReason.NoProcess"/> if the actor did not exist, or
     /// <see cref="ExitReason.NoConnection"/> if its node is unreachable.
     /// </param>
-    ValueTask OnDownAsync(MonitorRef monitor, ProcessRef process, ExitReason reason);
+    /// <param name="cancellationToken">
+    /// Cancelled when this actor must exit. In a graceful shutdown, the handler first has time to finish.
+    /// </param>
+    ValueTask OnDownAsync(
+        MonitorRef monitor,
+        ProcessRef process,
+        ExitReason reason,
+        CancellationToken cancellationToken
+    ) => OnDownAsync(monitor, process, reason);
+
+    /// <summary>The handler without a token. Implement either overload; if both, only the other is called.</summary>
+    /// <param name="monitor">The monitor.</param>
+    /// <param name="process">The actor that was monitored.</param>
+    /// <param name="reason">
+    /// The exit reason, <see cref="ExitReason.NoProcess"/> if the actor did not exist, or
+    /// <see cref="ExitReason.NoConnection"/> if its node is unreachable.
+    /// </param>
+    ValueTask OnDownAsync(MonitorRef monitor, ProcessRef process, ExitReason reason) =>
+        throw DefaultMember.NotSupported(this, nameof(OnDownAsync));
 }

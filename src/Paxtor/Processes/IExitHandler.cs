@@ -1,3 +1,5 @@
+using Paxtor.Foundation;
+
 namespace Paxtor;
 
 /// <summary>
@@ -11,5 +13,14 @@ public interface IExitHandler
     /// </summary>
     /// <param name="from">The actor that exited or sent the signal.</param>
     /// <param name="reason">The exit reason.</param>
-    ValueTask OnExitAsync(Pid from, ExitReason reason);
+    /// <param name="cancellationToken">
+    /// Cancelled when this actor must exit. In a graceful shutdown, the handler first has time to finish.
+    /// </param>
+    ValueTask OnExitAsync(Pid from, ExitReason reason, CancellationToken cancellationToken) =>
+        OnExitAsync(from, reason);
+
+    /// <summary>The handler without a token. Implement either overload; if both, only the other is called.</summary>
+    /// <param name="from">The actor that exited or sent the signal.</param>
+    /// <param name="reason">The exit reason.</param>
+    ValueTask OnExitAsync(Pid from, ExitReason reason) => throw DefaultMember.NotSupported(this, nameof(OnExitAsync));
 }

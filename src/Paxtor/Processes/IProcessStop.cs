@@ -1,3 +1,5 @@
+using Paxtor.Foundation;
+
 namespace Paxtor;
 
 /// <summary>Implemented by actors that need to clean up when they exit.</summary>
@@ -12,5 +14,13 @@ public interface IProcessStop
     /// afterwards.
     /// </remarks>
     /// <param name="reason">The exit reason.</param>
-    ValueTask OnStopAsync(ExitReason reason);
+    /// <param name="cancellationToken">
+    /// Cancelled, possibly before the call, if the cleanup must not wait: the actor is killed, its node has run out of
+    /// time to stop, or a virtual actor is lost with its node's session.
+    /// </param>
+    ValueTask OnStopAsync(ExitReason reason, CancellationToken cancellationToken) => OnStopAsync(reason);
+
+    /// <summary>The handler without a token. Implement either overload; if both, only the other is called.</summary>
+    /// <param name="reason">The exit reason.</param>
+    ValueTask OnStopAsync(ExitReason reason) => throw DefaultMember.NotSupported(this, nameof(OnStopAsync));
 }

@@ -1,3 +1,5 @@
+using Paxtor.Foundation;
+
 namespace Paxtor;
 
 /// <summary>
@@ -29,7 +31,8 @@ namespace Paxtor;
 ///         months.SaveWithRemindersAsync(1, ReminderChange.Set("bill", Schedule.Cron("0 7 1 * *")));
 ///
 ///     // Saving with the reminder makes its effect on the state exactly-once.
-///     public ValueTask OnReminderAsync(Reminder reminder) =&gt; months.SaveAsync(months.Value + 1, reminder);
+///     public ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken) =&gt;
+///         months.SaveAsync(months.Value + 1, reminder);
 /// }
 /// </code>
 /// </example>
@@ -41,5 +44,13 @@ public interface IReminderHandler
     /// meanwhile.
     /// </remarks>
     /// <param name="reminder">The reminder that is due.</param>
-    ValueTask OnReminderAsync(Reminder reminder);
+    /// <param name="cancellationToken">
+    /// Cancelled when the actor must exit. In a graceful shutdown, the handler first has time to finish. If it returns
+    /// after the shutdown has cancelled the token, the reminder is delivered again.
+    /// </param>
+    ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken) => OnReminderAsync(reminder);
+
+    /// <summary>The handler without a token. Implement either overload; if both, only the other is called.</summary>
+    /// <param name="reminder">The reminder that is due.</param>
+    ValueTask OnReminderAsync(Reminder reminder) => throw DefaultMember.NotSupported(this, nameof(OnReminderAsync));
 }

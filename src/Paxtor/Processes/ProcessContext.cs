@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Paxtor.Foundation;
 using Paxtor.Processes;
 
@@ -17,7 +18,8 @@ namespace Paxtor;
 ///         return ValueTask.CompletedTask;
 ///     }
 ///
-///     private async ValueTask SweepAsync() =&gt; await feed.SweepAsync(context.Stopping);
+///     private async ValueTask SweepAsync(CancellationToken cancellationToken) =&gt;
+///         await feed.SweepAsync(cancellationToken);
 /// }
 /// </code>
 /// </example>
@@ -56,11 +58,11 @@ public abstract class ProcessContext
 
     /// <summary>
     /// Cancelled when this actor must exit, so the running method should return promptly. In a graceful shutdown, a
-    /// call's own token is cancelled later, so that the method can still reply.
+    /// handler's own token is cancelled later, so that it can still finish.
     /// </summary>
     /// <remarks>
     /// A method that waits for an event should observe both this token and its own. Otherwise it delays a graceful
-    /// shutdown by a quarter of <c>Paxtor:StopTimeout</c>.
+    /// shutdown until then; see <see cref="PaxtorOptions.StopTimeout"/>.
     /// </remarks>
     public abstract CancellationToken Stopping { get; }
 
@@ -117,7 +119,7 @@ public abstract class ProcessContext
     public abstract void Unlink(Pid pid);
 
     /// <summary>
-    /// Monitors an actor, so that <see cref="IDownHandler.OnDownAsync"/> is called once when it exits. Each call
+    /// Monitors an actor, so that <see cref="IDownHandler"/> is called once when it exits. Each call
     /// creates a separate monitor.
     /// </summary>
     /// <remarks>
@@ -158,8 +160,30 @@ public abstract class ProcessContext
     public virtual IDisposable StartTimer(Func<ValueTask> callback, TimeSpan delay, TimeSpan? period, bool keepAlive) =>
         throw DefaultMember.NotSupported(this, nameof(StartTimer));
 
+    /// <inheritdoc cref="StartTimer(Func{ValueTask}, TimeSpan, TimeSpan?)"
+    ///     path="/summary|/remarks|/returns|/exception"/>
+    /// <param name="callback">
+    /// The callback. Its token is cancelled when the actor must exit; in a graceful shutdown, it first has time to
+    /// finish. If it throws, the actor exits.
+    /// </param>
+    /// <param name="delay">The time until the first run.</param>
+    /// <param name="period">The time between the end of one run and the start of the next. Null runs it once.</param>
+    /// <param name="keepAlive">Whether the timer keeps the actor from being moved or deactivated when idle.</param>
+    [OverloadResolutionPriority(-1)]
+    public IDisposable StartTimer(
+        Func<CancellationToken, ValueTask> callback,
+        TimeSpan delay,
+        TimeSpan? period = null,
+        bool keepAlive = true
+    )
+    {
+        ArgumentNullException.ThrowIfNull(callback);
+        ProcessCell cell = (ProcessCell)this;
+        return StartTimer(() => callback(cell.MessageToken), delay, period, keepAlive);
+    }
+
     /// <summary>
-    /// Sets a durable reminder, which calls <see cref="IReminderHandler.OnReminderAsync"/> at each due time. Completes
+    /// Sets a durable reminder, which calls <see cref="IReminderHandler"/> at each due time. Completes
     /// when the reminder is stored.
     /// </summary>
     /// <remarks>

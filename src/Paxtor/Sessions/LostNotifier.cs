@@ -21,6 +21,8 @@ internal sealed class LostNotifier
         // Owners with FailFast have little time to stop, so their callbacks come first.
         called = [.. Array.FindAll(resources, static r => r.MarkLost()).OrderByDescending(static r => r.MustEndNode)];
         left = called.Length;
+        // Actors mark a handler and then check for the loss without a barrier of their own, to keep calls fast.
+        Interlocked.MemoryBarrierProcessWide();
     }
 
     /// <summary>Runs the callbacks. Returns when all have returned, or after a time.</summary>

@@ -105,9 +105,13 @@ internal sealed class Session
     public SessionResource[] LostResources => lostResources;
 
     /// <summary>
-    /// A lost resource that is not released yet, although it must be before another owner can get it.
+    /// A lost resource that is not released yet, although it must be before another owner can get it. When the node
+    /// leaves, that includes owners with <see cref="OnLost.Fence"/>, since their process is about to exit.
     /// </summary>
-    public SessionResource? Straggler => Array.Find(lostResources, static resource => resource.MustEndNode);
+    public SessionResource? Straggler =>
+        Array.Find(lostResources, resource =>
+            resource.MustEndNode || (Loss == SessionLoss.Closed && resource.IsWorking)
+        );
 
     /// <summary>Whether the session is lost and all its resources are notified. On the loop.</summary>
     public bool IsNotified { get; private set; }

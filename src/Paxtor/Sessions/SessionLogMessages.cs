@@ -25,8 +25,8 @@ internal static partial class SessionLogMessages
     [LoggerMessage(
         115,
         LogLevel.Warning,
-        "{Resource} has OnLost.FailFast and has not been released, so session {Lease} is not revoked. If this process "
-            + "is still running when the session expires, it is terminated. Dispose the handle, or let the handler "
+        "{Resource} has not been released, so session {Lease} is not revoked. With OnLost.FailFast, this process is "
+            + "terminated if it is still running when the session expires. Dispose the handle, or let the handler "
             + "return, before the node is disposed."
     )]
     public static partial void NotReleased(ILogger log, SessionResource resource, LeaseId lease);

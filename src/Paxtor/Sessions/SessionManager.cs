@@ -79,6 +79,9 @@ internal sealed class SessionManager
     /// <summary>The session, if there is one and its deadline has not passed. Thread-safe.</summary>
     public Session? Valid => Volatile.Read(ref current) is { IsValid: true } session ? session : null;
 
+    /// <summary>What applies to actors and singletons that have not chosen.</summary>
+    public OnLost DefaultOnLost => options.OnLost;
+
     /// <summary>Why the store denies this node a session, or null. Requests fail with it instead of waiting.</summary>
     public PermissionDeniedException? Denial => factory.Denial;
 

@@ -28,6 +28,9 @@ public sealed record SessionOptions
     /// <summary>See <see cref="PaxtorOptions.SessionGrace"/>. Whole seconds.</summary>
     internal TimeSpan Grace { get; init; }
 
+    /// <summary>See <see cref="PaxtorOptions.OnLost"/>.</summary>
+    internal OnLost OnLost { get; init; } = OnLost.FailFast;
+
     /// <summary>See <see cref="PaxtorOptions.SessionCrashDelay"/>.</summary>
     internal TimeSpan CrashDelay { get; init; }
 

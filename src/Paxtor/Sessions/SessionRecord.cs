@@ -34,7 +34,9 @@ internal sealed record SessionRecord(string Node, long Incarnation)
     /// <summary>The id of the authority of the node's certificate. Empty when the nodes use a secret.</summary>
     public string Issuer { get; init; } = "";
 
-    /// <summary>Whether the node takes no names that another node can have: in maintenance, or starved.</summary>
+    /// <summary>
+    /// Whether the node takes no names that another node can have: it is in maintenance, starved, starting or stopping.
+    /// </summary>
     public bool KeepsOutNames { get; init; }
 
     /// <summary>

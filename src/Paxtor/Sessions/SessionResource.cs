@@ -21,6 +21,13 @@ internal abstract class SessionResource
     /// </summary>
     public virtual bool HasBusyHandler => MustEndNode;
 
+    /// <summary>Whether the code of a singleton or virtual actor runs, whatever it has chosen. Thread-safe.</summary>
+    public virtual bool IsWorking
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>
     /// Whether its owner is in a save that the store fences, or was in one when the resource was lost. Thread-safe.
     /// </summary>

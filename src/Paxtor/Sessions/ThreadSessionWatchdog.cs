@@ -49,6 +49,12 @@ internal sealed class ThreadSessionWatchdog : ISessionWatchdog, IDisposable
         DeadlineThread.Add(this);
     }
 
+    /// <summary>
+    /// Whether the process exits by itself once its node has stopped, as with a host. Then a handler that still runs
+    /// has all the time that the lease allows.
+    /// </summary>
+    public bool ExitFollowsStop { get; init; }
+
     public void Watch(Session session)
     {
         lock (gate)
@@ -65,7 +71,10 @@ internal sealed class ThreadSessionWatchdog : ISessionWatchdog, IDisposable
             if (session.TryLose(loss) is not { } owned)
                 return;
             TimeSpan pause = loop.Time.GetElapsedTime(lookedAt) is var gap && gap > ShortestPause ? gap : TimeSpan.Zero;
-            Notify(owned, StopDeadline.Of(session, owned, loop.Time.ToTimestamp(grace), pause), session.AllNotified);
+            StopDeadline[] stops = StopDeadline.Of(session, owned, loop.Time.ToTimestamp(grace), pause);
+            if (ExitFollowsStop)
+                stops = Array.FindAll(stops, static stop => !stop.OnlyHandlers);
+            Notify(owned, stops, session.AllNotified);
         }
     }
 

@@ -20,16 +20,22 @@ namespace Paxtor;
 public sealed class ClusterSingletonOptions
 {
     /// <summary>
-    /// What happens to a service that keeps running after leadership is lost. The default is
-    /// <see cref="OnLost.FailFast"/>.
+    /// What happens to a service that keeps running after leadership is lost. Unless it is set, the node's
+    /// <see cref="PaxtorOptions.OnLost"/> applies, and it reads as <see cref="OnLost.FailFast"/>.
     /// </summary>
     /// <remarks>
-    /// By default, the service must stop within <see cref="PaxtorOptions.SessionGrace"/> plus 40% of
+    /// With <c>FailFast</c>, the service must stop within <see cref="PaxtorOptions.SessionGrace"/> plus 40% of
     /// <see cref="PaxtorOptions.SessionMargin"/>. Otherwise the process is terminated before another node takes over;
-    /// see <see cref="PaxtorOptions.OnFatal"/>. It is also terminated if the service outlasts
-    /// <c>HostOptions.ShutdownTimeout</c> at shutdown.
+    /// see <see cref="PaxtorOptions.OnFatal"/>.
     /// </remarks>
-    public OnLost OnLost { get; set; } = OnLost.FailFast;
+    public OnLost OnLost
+    {
+        get => ChosenOnLost ?? OnLost.FailFast;
+        set => ChosenOnLost = value;
+    }
+
+    /// <summary>Null unless <see cref="OnLost"/> is set.</summary>
+    internal OnLost? ChosenOnLost { get; private set; }
 
     /// <summary>What happens when the service returns. The default is <see cref="SingletonCompletion.Rest"/>.</summary>
     public SingletonCompletion WhenCompleted { get; set; } = SingletonCompletion.Rest;

@@ -258,14 +258,13 @@ internal sealed partial class SingletonElector
         );
         Publish(status with { Failure = JobRules.Failure(journal.Record, last) });
         SingletonMetrics.Delayed(registration, now - attempt.Due);
-        TenureEnd? end = monitor.Judge(await RunWorkAsync(hold, writer, monitor).ConfigureAwait(false));
+        TenureEnd end = monitor.Judge(await RunWorkAsync(hold, writer, monitor).ConfigureAwait(false));
         TimeSpan took = monitor.Age;
-        SingletonMetrics.Ran(registration, took, end?.Kind);
-        if (end is not { Kind: var kind, Error: var error })
-            return NotCompleted(hold, end);
+        (TenureEndKind kind, Exception? error) = end;
+        SingletonMetrics.Ran(registration, took, kind);
         now = JobRecord.Cut(locks.Loop.Time.GetUtcNow());
         JobAttempt? after = rules.After(attempt, kind, stopping, now);
-        TimeSpan? pause = ReportEnd(hold, attempt, end.Value, after?.RetryAt - now, took);
+        TimeSpan? pause = ReportEnd(hold, attempt, end, after?.RetryAt - now, took);
         if (
             after is null
             && isScheduled

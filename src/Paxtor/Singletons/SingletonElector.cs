@@ -13,9 +13,9 @@ namespace Paxtor.Hosting;
 /// runs the work while this node has it. On the loop, except where noted.
 /// </summary>
 /// <remarks>
-/// The ownership is released only when none of the work runs any more, except by <see cref="Abandon"/>. If the work
-/// does not end in time after a loss, its node ends. The lock's <see cref="OnLost.FailFast"/> and the session's
-/// watchdog ensure that, and need neither this loop nor the thread pool.
+/// The ownership is released only when none of the work runs any more. With <see cref="OnLost.FailFast"/>, work that
+/// does not end in time after a loss ends its node. The lock and the session's watchdog ensure that, and need neither
+/// this loop nor the thread pool.
 /// </remarks>
 internal sealed partial class SingletonElector
 {
@@ -29,7 +29,7 @@ internal sealed partial class SingletonElector
     private LoopLockRequest? request;
     private TenureEnd? ended;
     private bool stopping;
-    private bool abandoned;
+    private bool hasStoppedWork;
     private SingletonStatus status = new(SingletonPhase.Waiting);
 
     /// <summary>
@@ -48,7 +48,8 @@ internal sealed partial class SingletonElector
         this.log = log;
         wake = new LoopAutoResetEvent(locks.Loop);
         backoff = new FailureBackoff(registration.Options, locks.Loop.Time, locks.Loop.Random);
-        asks = new LockOptions { OnLost = registration.Options.OnLost, IsStandby = true };
+        OnLost onLost = registration.Options.ChosenOnLost ?? locks.Sessions.DefaultOnLost;
+        asks = new LockOptions { OnLost = onLost, IsStandby = true };
         journal = new JobJournal(locks.Store, registration, wake, log);
         rules = new JobRules(registration.Options, locks.Loop.Random);
     }
@@ -77,8 +78,6 @@ internal sealed partial class SingletonElector
             journal.Close();
             Publish(status with { Failure = null, IsPaused = false });
             hold.WaiveFailFast();
-            if (abandoned && hold.IsHeld)
-                await hold.SignalLostAsync().ConfigureAwait(false);
             await hold.ReleaseAsync().ConfigureAwait(false);
             await PauseAsync(pause).ConfigureAwait(false);
             if (Starvation is { IsStarved: true } pool)
@@ -95,17 +94,17 @@ internal sealed partial class SingletonElector
     /// <summary>Ends the work, and releases the ownership when the work has ended. Does not acquire it again.</summary>
     public void Stop()
     {
-        stopping = true;
+        hasStoppedWork = true;
         work.Stop();
-        request?.Cancel();
-        wake.Set();
+        StopAfterRun();
     }
 
-    /// <summary>Gives the lost signal and releases the ownership, although the work may still run.</summary>
-    public void Abandon()
+    /// <summary>The same, but lets a run that has begun go on.</summary>
+    public void StopAfterRun()
     {
-        abandoned = true;
-        Stop();
+        stopping = true;
+        request?.Cancel();
+        wake.Set();
     }
 
     private async ValueTask<LockHold?> AcquireAsync()
@@ -162,8 +161,8 @@ internal sealed partial class SingletonElector
 
         if (!await CanStartAsync().ConfigureAwait(false))
             return TimeSpan.Zero;
-        TenureEnd? end = await RunWorkAsync(hold, writer, null).ConfigureAwait(false);
-        if (end is not { Kind: TenureEndKind.Completed })
+        TenureEnd end = await RunWorkAsync(hold, writer, null).ConfigureAwait(false);
+        if (end.Kind != TenureEndKind.Completed)
             return NotCompleted(hold, end);
         backoff.Reset();
         return await CompletedAsync(hold).ConfigureAwait(false);
@@ -184,14 +183,14 @@ internal sealed partial class SingletonElector
     /// <param name="hold">The ownership.</param>
     /// <param name="writer">The record of the singleton; null when it needs none.</param>
     /// <param name="run">The attempt of a scheduled job; null without a schedule.</param>
-    /// <returns>Null when it was abandoned and may still run.</returns>
-    private async ValueTask<TenureEnd?> RunWorkAsync(LockHold hold, StateWriter? writer, RunMonitor? run)
+    private async ValueTask<TenureEnd> RunWorkAsync(LockHold hold, StateWriter? writer, RunMonitor? run)
     {
         // First the demand, then the look at the clock. In the other order, a loss in between would not end the node.
-        hold.DemandFailFast(registration.Options.OnLost);
+        hold.DemandFailFast(asks.OnLost);
         if (stopping || !hold.IsHeld)
             return new TenureEnd(TenureEndKind.Stopped);
         (ended, passes) = (null, 0);
+        hold.Resource.IsWorking = true;
         Report(SingletonPhase.Running, hold.Token);
         DateTimeOffset due = run?.Attempt.Due ?? default;
         if (due == default)
@@ -205,6 +204,7 @@ internal sealed partial class SingletonElector
         {
             Due = due,
             Attempt = run?.Attempt.Number ?? 1,
+            OnCodeEnded = () => CodeEnded(hold),
             Interrupted = run?.Interrupted ?? default,
             Trigger = run?.Attempt.Trigger ?? ScheduledJobTrigger.Schedule,
             State = registration.State is null ? null : new SingletonState(registration, locks, hold, writer!),
@@ -212,20 +212,19 @@ internal sealed partial class SingletonElector
         work.Begin(tenure, end => WorkEnded(hold, end));
         Publish(status with { Run = run });
         if (run is not null)
-            await run.WatchAsync(hold, journal, wake, () => ended is null && !stopping && hold.IsHeld)
+            await run.WatchAsync(hold, journal, wake, () => ended is null && !hasStoppedWork && hold.IsHeld)
                 .ConfigureAwait(false);
-        while (ended is null && !abandoned)
+        while (ended is null)
             await wake.WaitAsync().ConfigureAwait(false);
         Publish(status with { Run = null });
-        SingletonMetrics.Ended(registration);
-        return ended;
+        return ended.Value;
     }
 
     /// <summary>Reports that the work has ended before it was done.</summary>
     /// <param name="hold">The ownership.</param>
-    /// <param name="end">The end; null when it was abandoned.</param>
+    /// <param name="end">How it has ended.</param>
     /// <returns>The pause before the next attempt.</returns>
-    private TimeSpan NotCompleted(LockHold hold, TenureEnd? end)
+    private TimeSpan NotCompleted(LockHold hold, TenureEnd end)
     {
         switch (end)
         {
@@ -241,9 +240,6 @@ internal sealed partial class SingletonElector
                     pause
                 );
                 return pause;
-            case null:
-                SingletonLogMessages.Abandoned(log, registration.Key, registration.Service.Name, hold.Token);
-                return TimeSpan.Zero;
             default:
                 if (hold.IsHeld || hold.IsRevoked)
                     SingletonLogMessages.Stopped(log, registration.Key, registration.Service.Name, hold.Token);
@@ -288,9 +284,17 @@ internal sealed partial class SingletonElector
     /// <summary>
     /// Called on any thread. The node need not end for work that has ended, however late the loop is notified.
     /// </summary>
-    private void WorkEnded(LockHold hold, TenureEnd end)
+    private static void CodeEnded(LockHold hold)
     {
         hold.WaiveFailFast();
+        hold.Resource.IsWorking = false;
+    }
+
+    /// <summary>Called on any thread, also after the node has stopped.</summary>
+    private void WorkEnded(LockHold hold, TenureEnd end)
+    {
+        CodeEnded(hold);
+        SingletonMetrics.Ended(registration);
         locks.Loop.Post(
             static s =>
             {

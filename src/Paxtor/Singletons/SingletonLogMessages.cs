@@ -66,10 +66,11 @@ internal static partial class SingletonLogMessages
     [LoggerMessage(
         267,
         LogLevel.Error,
-        "The singleton {Key} ({Service}, token {Token}) is still running after its stopping token was cancelled. "
-            + "Ownership is released because OnLost is Fence, so only fencing tokens protect its resources now."
+        "The singleton {Key} ({Service}) is still running after its host's shutdown timeout. Another node takes over "
+            + "once this process has exited, or its session has expired. Observe the stopping token, or raise "
+            + "HostOptions.ShutdownTimeout."
     )]
-    public static partial void Abandoned(ILogger log, LockKey key, string service, long token);
+    public static partial void OutlastsHost(ILogger log, LockKey key, string service);
 
     [LoggerMessage(
         269,

@@ -91,8 +91,8 @@ internal static class SingletonMetrics
 
     /// <param name="registration">The singleton.</param>
     /// <param name="took">How long it ran.</param>
-    /// <param name="end">How it ended. Null when it was abandoned.</param>
-    public static void Ran(SingletonRegistration registration, TimeSpan took, TenureEndKind? end) =>
+    /// <param name="end">How it ended.</param>
+    public static void Ran(SingletonRegistration registration, TimeSpan took, TenureEndKind end) =>
         Duration.Record(
             took.TotalSeconds,
             Tag(registration),

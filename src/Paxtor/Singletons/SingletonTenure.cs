@@ -55,6 +55,9 @@ public sealed class SingletonTenure(LockHandle ownership)
     /// <summary>Cancelled, on the loop, when this run has timed out or an operator has cancelled it.</summary>
     internal CancellationToken Interrupted { get; init; }
 
+    /// <summary>Called when the service and its scope are disposed, before Paxtor reports how it has ended.</summary>
+    internal Action? OnCodeEnded { get; init; }
+
     /// <summary>The owner of the lock, as <see cref="ILocks.WhereIsAsync"/> returns it for <see cref="Key"/>.</summary>
     public Pid Pid => ownership.Pid;
 

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 namespace Paxtor;
 
 /// <summary>
-/// A due reminder, as passed to <see cref="IReminderHandler.OnReminderAsync"/>. A virtual actor sets it with
+/// A due reminder, as passed to <see cref="IReminderHandler"/>. A virtual actor sets it with
 /// <see cref="ProcessContext.RemindAsync"/>.
 /// </summary>
 /// <param name="Name">The reminder's name.</param>

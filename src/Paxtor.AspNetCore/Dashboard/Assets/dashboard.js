@@ -188,7 +188,7 @@ function nodeState(node) {
   if (voter && !voter.works) return is('warn', 'No leader');
   if (node.endsAt) return is('warn', 'Unresponsive, session expires ', until(node.endsAt));
   if (voter?.lag > 0) return is('warn', `${number(voter.lag)} entries behind`);
-  if (node.keepsOutNames) return is('warn', 'In maintenance or starved: not accepting actors');
+  if (node.keepsOutNames) return is('warn', 'Not accepting actors: in maintenance, starved, starting or stopping');
   return is('soft', voter || state.cluster?.hasQuorum ? 'Healthy' : 'Unknown');
 }
 

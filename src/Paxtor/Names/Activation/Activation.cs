@@ -17,6 +17,7 @@ internal class Activation(NameHost host, StartNameRequest request) : SessionReso
     private ExpectedMail? expected;
     private volatile bool notifiedLost;
     private volatile bool ended;
+    private bool failsFast;
     private bool needsNoForwarder;
     private long usedAt;
 
@@ -131,14 +132,14 @@ internal class Activation(NameHost host, StartNameRequest request) : SessionReso
     }
 
     /// <inheritdoc/>
-    public override bool MustEndNode =>
-        Request.OnLost == OnLost.FailFast && !ended && cell is not { MayRunCode: false };
+    public override bool MustEndNode => failsFast && !ended && cell!.MayRunCode;
+
+    /// <inheritdoc/>
+    public override bool IsWorking => !ended && cell!.DoesApplicationWork;
 
     /// <inheritdoc/>
     public bool EndsWithoutCode =>
-        Request.OnLost == OnLost.FailFast
-        && session is { } owner
-        && host.Loop.Time.GetTimestamp() >= owner.EndsBeginUntil;
+        failsFast && session is { } owner && host.Loop.Time.GetTimestamp() >= owner.EndsBeginUntil;
 
     /// <inheritdoc/>
     public void LogEndWithoutCode()
@@ -153,6 +154,7 @@ internal class Activation(NameHost host, StartNameRequest request) : SessionReso
     {
         cell = process;
         session = owner;
+        failsFast = host.OnLostOf(Request) == OnLost.FailFast;
         Revision = revision;
         Token = checked(owner.TokenBase + revision);
         if (owner.TryAttach(this))

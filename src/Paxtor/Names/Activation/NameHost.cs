@@ -68,6 +68,12 @@ internal sealed class NameHost(NameService service, NameClaims claims)
     /// <summary>Whether names must be on other nodes, if one of them takes them.</summary>
     public bool KeepsOut { get; set; }
 
+    /// <summary>
+    /// False while the application starts or stops. Then no reminder is delivered, and a process starts only for this
+    /// node's own callers, since a hosted service may need it, or for messages that have no other mailbox.
+    /// </summary>
+    public bool TakesWork { get; set; } = true;
+
     /// <summary>The reminders of the names on this node.</summary>
     public ReminderTimer Reminders { get; } = new(service.Loop);
 
@@ -75,6 +81,16 @@ internal sealed class NameHost(NameService service, NameClaims claims)
     public NameMetrics Metrics { get; } = new();
 
     public Activation? Find(LockKey key) => hosted.GetValueOrDefault(key);
+
+    /// <summary>Returns the choice of an actor, or else this node's, from which its class may opt out.</summary>
+    public OnLost OnLostOf(StartNameRequest request)
+    {
+        if (request.OnLost is { } chosen)
+            return chosen;
+        if (service.DefaultOnLost == OnLost.FailFast)
+            return OnLost.FailFast;
+        return Runtime.Declarations.Find(request.Class)?.Names.ChosenOnLost ?? OnLost.Fence;
+    }
 
     /// <summary>Whether a name is claimed for a process and not released. For tests.</summary>
     public bool HoldsClaimOf(Pid pid) => hosted.Values.Any(h => h.IsClaimed && h.Pid == pid);
@@ -104,7 +120,8 @@ internal sealed class NameHost(NameService service, NameClaims claims)
             {
                 IsAsDeclared = false,
                 Restart = declared.Restart,
-                OnLost = declared.OnLost,
+                // A permanent name stores this, so FailFast would outlive a change of the class's options.
+                OnLost = declared.OnLost == OnLost.Fence ? OnLost.Fence : null,
                 StartTimeout = declared.StartTimeout,
             };
         while (true)
@@ -137,7 +154,8 @@ internal sealed class NameHost(NameService service, NameClaims claims)
                 continue;
             }
 
-            if (leaving || (KeepsOut && !request.IsLastResort))
+            bool mustWaitForHost = !TakesWork && from is not null && request.Mail == 0;
+            if (leaving || mustWaitForHost || (KeepsOut && !request.IsLastResort))
                 return new StartNameReply(StartNameOutcome.Leaving, Names: Count);
             // The class is declared here, but this node may not have the name. So the caller asks another node.
             if (Access.KeyPrefixes is not null && KeyAccess.Refuse(Access, Runtime.Node, request.Key) is { } denial)

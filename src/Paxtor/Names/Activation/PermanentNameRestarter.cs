@@ -70,6 +70,9 @@ internal sealed class PermanentNameRestarter
         mirror.Start();
     }
 
+    /// <summary>Called when the node begins to take work.</summary>
+    public void Resume() => CheckAfter(CheckInterval);
+
     public void Close()
     {
         closed = true;
@@ -95,7 +98,7 @@ internal sealed class PermanentNameRestarter
     private void Check()
     {
         checkAt = long.MaxValue;
-        if (closed)
+        if (closed || !service.Host.TakesWork)
             return;
         long now = Loop.Time.GetTimestamp();
         long next = long.MaxValue;

@@ -8,14 +8,18 @@ namespace Paxtor.Names;
 /// </summary>
 /// <param name="Class">The name of the class, as nodes send it.</param>
 /// <param name="Arguments">The start arguments, as nodes send them.</param>
-/// <param name="OnLost">See <see cref="NameOptions.OnLost"/>.</param>
+/// <param name="OnLost">See <see cref="NameOptions.ChosenOnLost"/>.</param>
 /// <param name="StartTimeoutMs">See <see cref="NameOptions.StartTimeout"/>; 0 for no limit.</param>
-internal sealed record SpecRecord(string Class, byte[] Arguments, OnLost OnLost, long StartTimeoutMs)
+internal sealed record SpecRecord(string Class, byte[] Arguments, OnLost? OnLost, long StartTimeoutMs)
 {
     public TimeSpan StartTimeout =>
         StartTimeoutMs == 0 ? Timeout.InfiniteTimeSpan : TimeSpan.FromMilliseconds(StartTimeoutMs);
 
-    public byte[] Encode() => new SpecProto(Class, Arguments, (ulong)OnLost, StartTimeoutMs).ToArray();
+    public byte[] Encode() =>
+        new SpecProto(Class, Arguments, (ulong)(OnLost ?? Paxtor.OnLost.FailFast), StartTimeoutMs)
+        {
+            FailsFast = OnLost == Paxtor.OnLost.FailFast,
+        }.ToArray();
 
     /// <exception cref="ForeignValueException">The value was not written by Paxtor.</exception>
     public static SpecRecord Decode(KeyValue spec)
@@ -23,7 +27,7 @@ internal sealed record SpecRecord(string Class, byte[] Arguments, OnLost OnLost,
         try
         {
             SpecProto read = SpecProto.Read(spec.Value.Span);
-            OnLost onLost = read.OnLost == (ulong)OnLost.Fence ? OnLost.Fence : OnLost.FailFast;
+            OnLost? onLost = NameOptions.ReadOnLost(read.OnLost == (ulong)Paxtor.OnLost.Fence, read.FailsFast);
             return new(read.Class, read.Arguments.ToArray(), onLost, Math.Clamp(read.StartTimeoutMs, 0, int.MaxValue));
         }
         catch (WireFormatException e)

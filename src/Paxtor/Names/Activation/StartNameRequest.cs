@@ -16,7 +16,8 @@ internal sealed record StartNameRequest
     /// <summary>The start arguments, as nodes send them.</summary>
     public required byte[] Arguments { get; init; }
 
-    public OnLost OnLost { get; init; } = OnLost.FailFast;
+    /// <summary>Null leaves it to the node that runs the process; see <see cref="NameHost.OnLostOf"/>.</summary>
+    public OnLost? OnLost { get; init; }
 
     /// <summary>The time limit for the start itself.</summary>
     public TimeSpan StartTimeout { get; init; }
@@ -102,7 +103,7 @@ internal sealed record StartNameRequest
     {
         NameOptions options = new()
         {
-            OnLost = OnLost,
+            ChosenOnLost = OnLost,
             StartTimeout = StartTimeout,
             IdleTimeout = IdleTimeout,
         };

@@ -79,6 +79,9 @@ internal sealed class StatefulActivation(NameHost host, StartNameRequest request
 
     public void OnRecordChanged() => reminders!.ScheduleNext();
 
+    /// <summary>Called when the node begins to take work. The record may not be read yet.</summary>
+    public void ResumeReminders() => reminders?.ScheduleNext();
+
     public byte[] EncodeStart() => NamedProcessSpecCodec.Encode(Request.ToName(), Runtime.Serializer);
 
     public ExitReason ExitAfter(SaveResult result)

@@ -7,7 +7,8 @@ namespace Paxtor.Names;
 
 /// <summary>
 /// Hands all names of this node over to others for its maintenance, and keeps new ones out until it restarts or takes
-/// names again. While the thread pool is starved, it only keeps new ones out. On the loop.
+/// names again. While the thread pool is starved, or the application starts or stops, it only keeps new ones out.
+/// On the loop.
 /// </summary>
 /// <remarks>
 /// <para>The session's record tells the other nodes. They ask this one for a name only as a last resort: when no other
@@ -52,8 +53,9 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
     /// <summary>Tells the other nodes whether this one keeps out names.</summary>
     public void Publish()
     {
-        bool isStarvedHost = service.Starvation.IsStarved && service.Runtime.Declarations.HostsNames;
-        sessions.Record = sessions.Record with { KeepsOutNames = IsOn || isStarvedHost };
+        bool cannotWork = service.Starvation.IsStarved || !service.Host.TakesWork;
+        bool keepsOut = IsOn || (cannotWork && service.Runtime.Declarations.HostsNames);
+        sessions.Record = sessions.Record with { KeepsOutNames = keepsOut };
     }
 
     /// <summary>

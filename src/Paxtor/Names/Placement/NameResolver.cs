@@ -131,7 +131,7 @@ internal sealed class NameResolver(NameService service)
             IsLastResort = node != resolution.Owner?.Name && service.Members.KeepsOutNames(node),
             IdleTimeout = spec.IdleTimeout,
             Arguments = resolution.First.Arguments,
-            OnLost = spec.Options.OnLost,
+            OnLost = spec.Options.ChosenOnLost,
             StartTimeout = spec.Options.StartTimeout,
         };
         resolution.Tried.Add(node);

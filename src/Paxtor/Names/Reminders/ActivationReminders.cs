@@ -271,11 +271,12 @@ internal sealed class ActivationReminders(StatefulActivation activation, Activat
         Host.Reminders.Resting.Add(Host, Key, Turns, wake);
     }
 
-    /// <summary>Returns the next reminder. There is none while one is handled, or when the actor exits.</summary>
-    private (ReminderRecord Reminder, long AtMs)? NextReminder(long nowMs) =>
-        state.Delivered is null && activation.IsClaimed && !activation.IsEnding && !Writer.Record.Reminders.IsEmpty
-            ? Turns.Next(Writer.Record, nowMs)
-            : null;
+    /// <summary>Returns the next reminder, or null if there is none or the actor cannot take one now.</summary>
+    private (ReminderRecord Reminder, long AtMs)? NextReminder(long nowMs)
+    {
+        bool canTake = Host.TakesWork && state.Delivered is null && activation.IsClaimed && !activation.IsEnding;
+        return canTake && !Writer.Record.Reminders.IsEmpty ? Turns.Next(Writer.Record, nowMs) : null;
+    }
 
     /// <summary>Sets the time of the next reminder.</summary>
     public void ScheduleNext()

@@ -65,7 +65,8 @@ internal sealed class ReminderWaker(NameService service) : IDisposable
         {
             try
             {
-                await CheckAsync().ConfigureAwait(false);
+                if (service.Host.TakesWork)
+                    await CheckAsync().ConfigureAwait(false);
             }
             catch (StoreException e) when (StoreErrors.MayPass(e))
             {
@@ -124,7 +125,7 @@ internal sealed class ReminderWaker(NameService service) : IDisposable
                 Class = spec.Class,
                 Restart = spec.Restart ?? NameRestart.Temporary,
                 Arguments = spec.Write(service.Runtime.Serializer),
-                OnLost = spec.Options.OnLost,
+                OnLost = spec.Options.ChosenOnLost,
                 StartTimeout = spec.Options.StartTimeout,
                 IdleTimeout = spec.IdleTimeout,
                 IsRestart = true,

@@ -67,6 +67,9 @@ internal sealed class NodeSettings
     /// <summary>Whether the program has given the node no logger.</summary>
     public bool HasNoLog { get; set; }
 
+    /// <summary>Whether a host tells the node when to take work, and ends the process after it has stopped.</summary>
+    public bool HasHost { get; set; }
+
     /// <summary>Warnings for the log about settings that are allowed but are probably mistakes.</summary>
     public required IReadOnlyList<string> Warnings { get; init; }
 
@@ -81,6 +84,7 @@ internal sealed class NodeSettings
         List<string> tolerated = [];
         TimingSetting.Check(options, warnings, tolerated);
         ProcessSetting.Check(options);
+        OnLost onLost = OnLostSetting.Read(options);
         string cluster = TypedText.Unpad(options.Cluster) ?? "";
         if (!NodeName.IsValidCluster(cluster))
             throw new PaxtorConfigurationException(
@@ -176,6 +180,7 @@ internal sealed class NodeSettings
                 RenewalInterval = TimingSetting.Renewal(options),
                 Margin = options.SessionMargin,
                 Grace = grace,
+                OnLost = onLost,
                 CrashDelay = options.SessionCrashDelay,
                 PauseAllowance = pauses.Allowance,
             },

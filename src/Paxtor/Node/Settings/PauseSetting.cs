@@ -20,15 +20,7 @@ internal sealed record PauseSetting(string? Reason, TimeSpan Allowance, bool Awa
     /// <param name="role">The role of the node's credential.</param>
     public static PauseSetting Read(PaxtorOptions options, bool isSingle, AccessRole role)
     {
-        // A program without a host has no environment, but may have the variable.
-        bool isDevelopment = options.IsDevelopment
-            ?? (
-                (isSingle && Debugger.IsAttached)
-                || "Development".Equals(
-                    Environment.GetEnvironmentVariable("DOTNET_ENVIRONMENT"),
-                    StringComparison.OrdinalIgnoreCase
-                )
-            );
+        bool isDevelopment = options.IsDevelopment ?? ((isSingle && Debugger.IsAttached) || IsDevelopmentProcess());
         if (!(options.SurvivePauses ?? isDevelopment))
             return Off;
         string? reason =
@@ -45,6 +37,13 @@ internal sealed record PauseSetting(string? Reason, TimeSpan Allowance, bool Awa
             : TimeSpan.FromSeconds(Math.Max(0, Math.Floor((TimingSetting.LargestTimeToLive - lease).TotalSeconds)));
         return new PauseSetting(reason, allowance, AwaitsOthers: true);
     }
+
+    /// <summary>A program without a host has no environment, but may have the variable.</summary>
+    public static bool IsDevelopmentProcess() =>
+        "Development".Equals(
+            Environment.GetEnvironmentVariable("DOTNET_ENVIRONMENT"),
+            StringComparison.OrdinalIgnoreCase
+        );
 
     /// <summary>Aspire has no variable of its own. It sets these two only for projects that it runs.</summary>
     private static bool IsUnderAspire() =>

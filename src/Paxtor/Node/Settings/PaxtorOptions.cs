@@ -268,10 +268,22 @@ public sealed class PaxtorOptions
     public TimeSpan SessionMargin { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
+    /// What happens to actors, singletons and jobs that keep running after the session is lost, unless their own
+    /// options choose. The default, null, means <see cref="OnLost.FailFast"/>.
+    /// </summary>
+    /// <remarks>
+    /// <para>With <see cref="OnLost.Fence"/>, an outage never terminates the process. In return, code that ignores its
+    /// cancellation token can overlap with its successor: its saves of durable state are rejected, and its other writes
+    /// need a fencing token. Locks have <see cref="LockOptions.OnLost"/>.</para>
+    /// <para>While it is null, a node with such owners logs the choice at startup, except in Development.</para>
+    /// </remarks>
+    public OnLost? OnLost { get; set; }
+
+    /// <summary>
     /// Extra time for <see cref="OnLost.FailFast"/> owners to stop after the session is lost, from 0 to 10 min.
     /// </summary>
     /// <remarks>
-    /// <para>The default, null, means 10 s for a node on PostgreSQL that has actors or <c>FailFast</c> singletons and a
+    /// <para>The default, null, means 10 s for a node on PostgreSQL that has <c>FailFast</c> actors or singletons and a
     /// TTL of at least 10 s, and otherwise 0. The value is rounded up to whole seconds and extends the lease, so a
     /// takeover after a machine failure takes that much longer.</para>
     /// <para>If an owner is still running 1.5 s before the grace expires, a node on PostgreSQL and Linux closes all
@@ -279,7 +291,8 @@ public sealed class PaxtorOptions
     /// </remarks>
     public TimeSpan? SessionGrace { get; set; }
 
-    internal bool HasFailFastSingleton { get; set; }
+    /// <summary>What each singleton of the node has chosen for <see cref="OnLost"/>.</summary>
+    internal List<OnLost?> SingletonChoices { get; } = [];
 
     /// <summary>
     /// Whether to start a crash witness on Linux: a helper process that reports a crash of this one, so that other
@@ -353,15 +366,31 @@ public sealed class PaxtorOptions
     public ProcessOptions Processes { get; } = new();
 
     /// <summary>
-    /// The time limit for a graceful shutdown, after which the node stops anyway. The default is 5 s, and the maximum
-    /// is 10 min.
+    /// The time limit for a graceful shutdown, after which the node stops anyway. The default is 5 s, which a host
+    /// extends for running work, and the maximum is 10 min.
     /// </summary>
     /// <remarks>
-    /// Allow for the time that the node's actors need to stop, since each moves only after it has exited. If a voter's
-    /// disk hangs, shutdown still completes, but the data directory stays in use until the disk responds or the
-    /// process exits.
+    /// <para>Running handlers and scheduled runs have a quarter of this time to finish before their tokens are
+    /// cancelled. With a host and without this setting, they have two thirds of <c>HostOptions.ShutdownTimeout</c>
+    /// instead, and the node waits for them until that timeout.</para>
+    /// <para>If a voter's disk hangs, shutdown still completes, but the data directory stays in use until the disk
+    /// responds or the process exits.</para>
     /// </remarks>
-    public TimeSpan StopTimeout { get; set; } = TimeSpan.FromSeconds(5);
+    public TimeSpan StopTimeout
+    {
+        get => ChosenStopTimeout ?? TimeSpan.FromSeconds(5);
+        set => ChosenStopTimeout = value;
+    }
+
+    /// <summary>Null unless <see cref="StopTimeout"/> is set.</summary>
+    internal TimeSpan? ChosenStopTimeout { get; private set; }
+
+    /// <summary>Whether <c>AddPaxtor</c> adds the node's health checks. The default is true.</summary>
+    /// <remarks>
+    /// An endpoint without a predicate runs all checks, and <c>paxtor.ready</c> fails during an outage. Set this to
+    /// false if such an endpoint is a liveness probe.
+    /// </remarks>
+    public bool HealthChecks { get; set; } = true;
 
     /// <summary>
     /// A callback that handles a fatal error, such as a disk failure or a broken invariant, and must exit the process

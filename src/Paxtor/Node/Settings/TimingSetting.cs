@@ -116,7 +116,7 @@ internal static class TimingSetting
     {
         // A short TTL asks for fast takeovers.
         bool isNeeded =
-            (options.HasFailFastSingleton || options.Processes.Classes.Count > 1)
+            OnLostSetting.MayTerminate(options)
             && options.SessionTimeToLive >= DefaultGrace
             && options.Engine?.ReadSharedPorts() is not null;
         TimeSpan grace = options.SessionGrace ?? (isNeeded ? DefaultGrace : TimeSpan.Zero);

@@ -152,6 +152,7 @@ internal static class NamedProcessSpecCodec
             Arguments = spec.Write(serializer),
             Permanent = spec.Restart == NameRestart.Permanent,
             Fenced = spec.Options.OnLost == OnLost.Fence,
+            FailsFast = spec.Restart is not null && spec.Options.ChosenOnLost == OnLost.FailFast,
             TimeoutMs = WireTimeout.Write(spec.Options.StartTimeout),
             AsDeclared = spec.Restart is null,
             IdleTimeoutMs = NameOptions.WriteIdleTimeout(spec.IdleTimeout),
@@ -169,7 +170,7 @@ internal static class NamedProcessSpecCodec
             throw new WireFormatException("a virtual actor reference is missing its key or class");
         NameOptions options = new()
         {
-            OnLost = read.Fenced ? OnLost.Fence : OnLost.FailFast,
+            ChosenOnLost = NameOptions.ReadOnLost(read.Fenced, read.FailsFast),
             IdleTimeout = NameOptions.ReadIdleTimeout(read.IdleTimeoutMs),
             StartTimeout = WireTimeout.Read(read.TimeoutMs),
         };

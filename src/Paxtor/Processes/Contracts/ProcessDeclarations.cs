@@ -288,6 +288,9 @@ internal sealed record ProcessDeclaration(
     /// <summary>The name of the class between nodes.</summary>
     public string Name => Info.Name;
 
+    /// <summary>Whether it is a part of Paxtor, such as a topic, and so does none of the application's work.</summary>
+    public bool IsBuiltIn => Name.StartsWith("paxtor.", StringComparison.Ordinal);
+
     /// <summary>The methods of the class, by their <see cref="ContractMethod.Id"/>.</summary>
     public FrozenDictionary<ulong, ContractMethod> Methods { get; } =
         Contracts.SelectMany(static c => c.Methods).ToFrozenDictionary(static m => m.Id);

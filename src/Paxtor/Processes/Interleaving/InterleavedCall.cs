@@ -22,6 +22,9 @@ internal sealed class InterleavedCall(ProcessCell cell, ProcessMessage message, 
 
     public bool HasBegun => hasBegun;
 
+    /// <summary>Whether its handler runs or is awaited; see <see cref="ProcessCell.MayRunCode"/>.</summary>
+    public volatile bool RunsHandler;
+
     /// <summary>A chain id for the calls that descend from this one. 0 for none.</summary>
     public ulong Mark { get; set; }
 
@@ -29,7 +32,11 @@ internal sealed class InterleavedCall(ProcessCell cell, ProcessMessage message, 
     public HandlerToken? Token { get; set; }
 
     /// <summary>Runs the call, or continues it when the task of its handler has completed. Thread-safe.</summary>
-    public void Queue() => cell.Interleaver!.Context.Queue(this);
+    public void Queue()
+    {
+        RunsHandler = false;
+        cell.Interleaver!.Context.Queue(this);
+    }
 
     public void Execute()
     {
@@ -53,6 +60,7 @@ internal sealed class InterleavedCall(ProcessCell cell, ProcessMessage message, 
 
     private bool Begin()
     {
+        RunsHandler = true;
         bool isLost = cell.ClusterName is { IsHeld: false };
         if (isLost)
             cell.RequestExit(IProcessTenure.LostReason);

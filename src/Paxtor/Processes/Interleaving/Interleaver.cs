@@ -57,6 +57,8 @@ internal sealed class Interleaver(ProcessCell cell)
 
     public bool IsEmpty => calls.Count == 0;
 
+    public bool RunsHandler => calls.Any(static c => c.RunsHandler);
+
     /// <summary>Takes a message that may interleave. Thread-safe.</summary>
     /// <returns>Null if it belongs into the mailbox.</returns>
     public PostResult? TryPost(ProcessMessage message)
@@ -276,6 +278,9 @@ internal sealed class Interleaver(ProcessCell cell)
             chains!.Add(call.Mark = NextChain());
             calls.Add(call);
             runningBytes += call.Bytes;
+            // The call takes over from the mailbox, which goes on without it.
+            call.RunsHandler = true;
+            cell.EndHandler();
         }
 
         call.Execute();

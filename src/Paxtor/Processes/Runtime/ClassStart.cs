@@ -81,10 +81,14 @@ internal sealed class ClassStart(ProcessSpec spec) : PendingReply<Pid>
                     )
                         return cell.Park(this, pending.GetAwaiter());
                     return Resume(cell);
-                case Stage.Make when cell.Phase >= ProcessPhase.Exiting:
-                    cell.FailStart(this, cell.ExitReason!, null);
-                    return true;
                 case Stage.Make:
+                    cell.BeginHandler();
+                    if (cell.Phase >= ProcessPhase.Exiting)
+                    {
+                        cell.FailStart(this, cell.ExitReason!, null);
+                        return true;
+                    }
+
                     stage = Stage.Start;
                     pending.GetAwaiter().GetResult();
                     pending = default;
@@ -109,6 +113,7 @@ internal sealed class ClassStart(ProcessSpec spec) : PendingReply<Pid>
         catch (Exception e)
 #pragma warning restore CA1031
         {
+            cell.EndHandler();
             if (stage == Stage.Body)
                 cell.Fault(e);
             else
@@ -133,6 +138,7 @@ internal sealed class ClassStart(ProcessSpec spec) : PendingReply<Pid>
 
     private bool Started(ProcessCell cell)
     {
+        cell.BeginHandler();
         if (!cell.TrySetRunning())
         {
             cell.FailStart(this, cell.ExitReason!, null);

@@ -7,7 +7,13 @@ internal static class EndCode
     public static async Task RunAsync(ProcessCell cell, ExitReason reason, IAsyncDisposable? scope)
     {
         if (!cell.HasFailedStart && cell.Target is IProcessStop stop)
-            await GuardAsync(cell, () => stop.OnStopAsync(reason)).ConfigureAwait(true);
+        {
+            CancellationToken abrupt;
+            lock (cell)
+                abrupt = cell.Extras.Cleanup.Token;
+            await GuardAsync(cell, () => stop.OnStopAsync(reason, abrupt)).ConfigureAwait(true);
+        }
+
         if (cell.Target is IAsyncDisposable or IDisposable)
             await GuardAsync(cell, () => DisposeAsync(cell.Target)).ConfigureAwait(true);
         if (scope is not null)

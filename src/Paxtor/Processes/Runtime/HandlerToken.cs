@@ -45,6 +45,9 @@ internal sealed class HandlerToken(ProcessRuntime runtime) : IThreadPoolWorkItem
         runtime.Scheduler.Queue(this);
     }
 
+    /// <summary>Cancels the token for good, and runs its callbacks on this thread.</summary>
+    public void CancelNow() => runtime.Cancel(source);
+
     /// <summary>Runs the callbacks of the token.</summary>
     public void Execute() => runtime.Cancel(source);
 }

@@ -30,6 +30,9 @@ internal sealed partial class ProcessCell
         ProcessMessage? rest;
         lock (this)
         {
+            bool isAbrupt = reason.Kind == ExitKind.Killed || ReferenceEquals(reason, IProcessTenure.LostReason);
+            if (isAbrupt && target is IProcessStop)
+                BeginCancel(Extras.Cleanup);
             if (phase >= ProcessPhase.Exiting)
             {
                 // The handler may have got time to finish. This reason gives it none.
@@ -46,7 +49,6 @@ internal sealed partial class ProcessCell
             rest = Interlocked.Exchange(ref head, MailboxSentinel.Closed);
             extras.IsFinishing &= rest is not null || Interleaver is { IsEmpty: false };
             extras.Unserved = rest is MailboxSentinel ? null : rest;
-            extras.WasIdle = rest is null;
             if (!MayFinishHandler(reason))
                 CancelHandler();
             if (!inTurn && extras.Stopping is { } stopping)
@@ -91,11 +93,10 @@ internal sealed partial class ProcessCell
             if (phase != ProcessPhase.Running || (despiteMonitors ? extras?.HasOwnTies : extras?.IsTied) == true)
                 return false;
             Extras.Reason = reason;
-            extras!.WasIdle = true;
             if (Interlocked.CompareExchange(ref head, MailboxSentinel.Closed, null) is not null)
                 return false;
             phase = ProcessPhase.Exiting;
-            if (extras.Stopping is { } stopping)
+            if (extras!.Stopping is { } stopping)
                 BeginCancel(stopping);
         }
 
@@ -104,9 +105,9 @@ internal sealed partial class ProcessCell
     }
 
     /// <summary>
-    /// Whether code of the application runs in the process, or can still start, after its name is lost. False if the
-    /// process is idle, or was idle when it was made to exit, and has no code to run at its end, or no time for it
-    /// (<see cref="IProcessTenure.EndsWithoutCode"/>). Thread-safe.
+    /// Whether a handler or stream of the application runs in the process, or its cleanup runs or is still to come. A
+    /// turn that waits for a thread does not count, nor does Paxtor's own work. Once the process is exiting, false is
+    /// final. Thread-safe.
     /// </summary>
     public bool MayRunCode
     {
@@ -114,16 +115,17 @@ internal sealed partial class ProcessCell
         {
             lock (this)
             {
-                bool isIdle =
-                    phase >= ProcessPhase.Exiting
-                        ? extras is { WasIdle: true, RunsEndCode: false }
-                        : Volatile.Read(ref head) is null;
-                return !isIdle
-                    || extras is { Streams: not null } or { Interleaver.IsEmpty: false }
-                    || (HasEndCode && clusterName is not { EndsWithoutCode: true });
+                if (runsHandler || extras?.Streams?.IsEmpty == false || Interleaver?.RunsHandler == true)
+                    return true;
+                if (phase != ProcessPhase.Exiting || !HasEndCode || extras!.HasRunEndCode)
+                    return false;
+                return clusterName?.EndsWithoutCode != true || extras.RunsEndCode;
             }
         }
     }
+
+    /// <summary>Whether a shutdown should wait for it. Thread-safe.</summary>
+    public bool DoesApplicationWork => kind.Declaration?.IsBuiltIn != true && MayRunCode;
 
     /// <summary>Ends the process with the error of a handler without a reply.</summary>
     public void Fault(Exception error) => RequestExit(Paxtor.ExitReason.Error(runtime.FaultOf(error)), error);
@@ -143,6 +145,23 @@ internal sealed partial class ProcessCell
                 }
 
                 return extras!.Stopping!.Token;
+            }
+        }
+    }
+
+    /// <summary>
+    /// The token of handlers for which no caller waits. It is cancelled when that of a call would be, and at the end.
+    /// </summary>
+    public CancellationToken MessageToken
+    {
+        get
+        {
+            lock (this)
+            {
+                HandlerToken token = Extras.OpenMessageToken(runtime);
+                if (phase >= ProcessPhase.Exiting && !MayFinishHandler(extras!.Reason!))
+                    token.Cancel(token.Use);
+                return token.Token;
             }
         }
     }
@@ -241,6 +260,7 @@ internal sealed partial class ProcessCell
 
         if (extras.Stopping is { } stopping)
             runtime.Cancel(stopping);
+        extras.Messages?.CancelNow();
         FinishEnd();
     }
 
@@ -255,6 +275,7 @@ internal sealed partial class ProcessCell
                 runtime.Cancel(stopping);
             if (extras.Interleaver is { } interleaver)
                 await interleaver.DrainAsync().ConfigureAwait(true);
+            extras.Messages?.CancelNow();
             if (extras.Streams is { } streams)
                 await EndStreamsAsync(streams).ConfigureAwait(true);
             await RunOwnEndAsync().ConfigureAwait(true);
@@ -303,7 +324,7 @@ internal sealed partial class ProcessCell
             await EndCode.RunAsync(this, extras.Reason!, extras.Scope).ConfigureAwait(true);
         else
             clusterName!.LogEndWithoutCode();
-        extras.RunsEndCode = false;
+        extras.HasRunEndCode = true;
     }
 
     /// <summary>Whether the object or its services have code that runs when the process ends.</summary>
@@ -320,7 +341,8 @@ internal sealed partial class ProcessCell
         // runs.
         extras!.RunsEndCode = true;
         Interlocked.MemoryBarrier();
-        return !name.EndsWithoutCode;
+        extras.RunsEndCode = !name.EndsWithoutCode;
+        return extras.RunsEndCode;
     }
 
     private async Task CloseLocksAsync()

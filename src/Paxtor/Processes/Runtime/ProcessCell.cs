@@ -55,6 +55,12 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
 
     private volatile ProcessPhase phase;
 
+    /// <summary>
+    /// Whether a handler of the mailbox runs or is awaited. It is set before the phase is checked, so no handler begins
+    /// once the process is exiting and this is false.
+    /// </summary>
+    private volatile bool runsHandler;
+
     /// <summary>Makes a process that is in the table and not queued yet.</summary>
     /// <param name="runtime">The node's runtime.</param>
     /// <param name="kind">The class of the process.</param>
@@ -169,7 +175,19 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
         if (Interleaver?.Running is { } call)
             return call.Queue;
         current = message;
-        return resume ??= kind.Interleaves ? QueueSerialTurn : QueueTurn;
+        return resume ??= OnHandlerCompleted;
+    }
+
+    /// <summary>Called before the application's code begins, and before the phase is checked. In the turn.</summary>
+    public void BeginHandler() => runsHandler = true;
+
+    /// <summary>Called before slow work for a handler that has returned, as for its exception. In the turn.</summary>
+    public void EndHandler()
+    {
+        if (Interleaver?.Running is { } call)
+            call.RunsHandler = false;
+        else
+            runsHandler = false;
     }
 
     /// <summary>Makes the process skip a call from another node. Thread-safe.</summary>
@@ -215,7 +233,14 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
 
     private void QueueTurn() => runtime.Scheduler.Queue(this);
 
-    private void QueueSerialTurn() => Interleaver!.Context.Queue(this);
+    private void OnHandlerCompleted()
+    {
+        runsHandler = false;
+        if (Interleaver is { } interleaver)
+            interleaver.Context.Queue(this);
+        else
+            QueueTurn();
+    }
 
     private void RunTurn(in AmbientState ambient)
     {
@@ -227,6 +252,7 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
             ambient.Restore();
             if (!isDone)
                 return;
+            runsHandler = false;
         }
 
         int handled = 0;
@@ -256,8 +282,10 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
             // not run this message.
             if (clusterName is { IsHeld: false })
                 RequestExit(IProcessTenure.LostReason);
+            runsHandler = true;
             if (phase >= ProcessPhase.Exiting)
             {
+                runsHandler = false;
                 batch = ReferenceEquals(message, MailboxSentinel.Closed) ? null : message;
                 ambient.Restore();
                 End();
@@ -276,6 +304,7 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
             ambient.RestorePlace();
             if (!isDone)
                 return false;
+            runsHandler = false;
         }
 
         return true;

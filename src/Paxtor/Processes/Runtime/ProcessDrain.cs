@@ -11,12 +11,15 @@ internal sealed class ProcessDrain(ProcessRuntime runtime, TimeSpan timeout) : P
     private ITimer? killer;
     private bool isEmpty;
 
-    public ValueTask Begin()
+    /// <param name="waited">The time that handlers have already had to finish.</param>
+    public ValueTask Begin(TimeSpan waited)
     {
+        TimeSpan quarter = timeout / 4;
+        TimeSpan stopIn = waited < quarter ? quarter - waited : TimeSpan.Zero;
         ValueTask ended = BeginUntimed(runtime);
         TimeProvider time = runtime.Scheduler.Time;
-        stopTimer = Detached.CreateTimer(time, static s => ((ProcessRuntime)s!).StopRest(), runtime, timeout / 4);
-        killer = Detached.CreateTimer(time, static s => ((ProcessRuntime)s!).KillRest(), runtime, timeout / 2);
+        stopTimer = Detached.CreateTimer(time, static s => ((ProcessRuntime)s!).StopRest(), runtime, stopIn);
+        killer = Detached.CreateTimer(time, static s => ((ProcessRuntime)s!).KillRest(), runtime, stopIn + quarter);
         return ended;
     }
 

@@ -30,11 +30,28 @@ internal sealed class ProcessExtras
     /// <summary>The token of the running handler, if it takes one.</summary>
     public HandlerToken? Handler;
 
+    /// <summary>See <see cref="ProcessCell.MessageToken"/>. Its one use lasts as long as the process.</summary>
+    public HandlerToken? Messages;
+
+    /// <summary>The token of <see cref="IProcessStop"/>.</summary>
+    public TwoStepCancellation Cleanup => field ??= new();
+
     /// <summary>The tokens of all handlers.</summary>
     public HandlerToken[] Tokens =>
-        Handler is null && Interleaver is null
+        Handler is null && Messages is null && Interleaver is null
             ? []
-            : [.. (Interleaver?.Tokens ?? []).Prepend(Handler).OfType<HandlerToken>()];
+            : [.. (Interleaver?.Tokens ?? []).Prepend(Handler).Append(Messages).OfType<HandlerToken>()];
+
+    public HandlerToken OpenMessageToken(ProcessRuntime runtime)
+    {
+        if (Messages is null)
+        {
+            Messages = new HandlerToken(runtime);
+            Messages.Begin();
+        }
+
+        return Messages;
+    }
 
     public bool TrapsExits;
 
@@ -58,14 +75,14 @@ internal sealed class ProcessExtras
 
     public List<string>? Names;
 
-    /// <summary>Whether the process was idle when it was made to exit.</summary>
-    public bool WasIdle;
-
     /// <inheritdoc cref="ProcessCell.IsFinishing"/>
     public volatile bool IsFinishing;
 
-    /// <summary>Whether code of the application runs that belongs to the end of the process. Thread-safe.</summary>
+    /// <summary>Whether the cleanup of a virtual actor has begun in time. Thread-safe.</summary>
     public volatile bool RunsEndCode;
+
+    /// <summary>Whether the cleanup is over, or was skipped. Thread-safe.</summary>
+    public volatile bool HasRunEndCode;
 
     /// <summary>The owner of the process's locks. Null until it uses locks.</summary>
     public LockOwnerState? Owner;

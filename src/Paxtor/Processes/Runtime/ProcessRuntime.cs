@@ -388,26 +388,46 @@ internal sealed partial class ProcessRuntime
     /// <param name="timeout">The longest time for the stop.</param>
     public ValueTask StopAsync(TimeSpan timeout)
     {
-        ProcessDrain wait = new(this, timeout);
+        BeginStop();
+        return DrainAsync(timeout, TimeSpan.Zero);
+    }
+
+    /// <summary>The first half of <see cref="StopAsync"/>. Running handlers can finish.</summary>
+    public void BeginStop()
+    {
         letsHandlersFinish = true;
         stopping = true;
-        stop = wait;
-        ValueTask ended = wait.Begin();
         foreach (ProcessCell cell in Table.Snapshot())
         {
             if (cell.Parent is not { } parent || Find(parent) is null)
                 cell.OnExitRequest(NodePid, ExitReason.Shutdown);
         }
+    }
 
+    /// <summary>The second half of <see cref="StopAsync"/>.</summary>
+    /// <param name="timeout">The longest time for the stop.</param>
+    /// <param name="waited">The time that handlers have already had to finish.</param>
+    public ValueTask DrainAsync(TimeSpan timeout, TimeSpan waited)
+    {
+        ProcessDrain wait = new(this, timeout);
+        ValueTask ended = wait.Begin(waited);
+        // A full barrier, or this and the last process to end could each leave the check to the other.
+        Interlocked.Exchange(ref stop, wait);
         wait.Check();
         return ended;
     }
 
+    /// <summary>Whether any process does. It looks at all of them.</summary>
+    public bool DoesApplicationWork => Table.Snapshot().Exists(static cell => cell.DoesApplicationWork);
+
     /// <summary>
-    /// Whether the node has just begun to stop. For a quarter of its time, handlers can finish and reply. Then their
-    /// tokens are cancelled. Thread-safe.
+    /// Whether the node has just begun to stop, so that handlers can finish and reply. Then their tokens are cancelled.
+    /// Thread-safe.
     /// </summary>
     public bool LetsHandlersFinish => letsHandlersFinish;
+
+    /// <summary>Whether the node stops, and the time for handlers to finish is over. Thread-safe.</summary>
+    public bool HasCancelledHandlers => stopping && !letsHandlersFinish;
 
     /// <summary>Asks all processes that have not ended to exit, and their handlers to return.</summary>
     public void StopRest()

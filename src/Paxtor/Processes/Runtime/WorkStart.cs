@@ -13,6 +13,7 @@ internal abstract class WorkStart : ProcessMessage
         {
             if (work is null)
             {
+                cell.BeginHandler();
                 // The process was asked to exit before it began.
                 if (!cell.TrySetRunning())
                 {

@@ -119,7 +119,7 @@ public sealed class DurableState<T>
     /// state. See <see cref="SaveAsync(T)"/> for the exceptions.
     /// </remarks>
     /// <param name="next">The new state.</param>
-    /// <param name="reminder">The reminder that was passed to <see cref="IReminderHandler.OnReminderAsync"/>.</param>
+    /// <param name="reminder">The reminder that was passed to <see cref="IReminderHandler"/>.</param>
     public ValueTask SaveAsync(T next, Reminder? reminder)
     {
         ArgumentNullException.ThrowIfNull(next);

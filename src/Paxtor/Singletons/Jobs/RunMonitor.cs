@@ -115,14 +115,14 @@ internal sealed class RunMonitor(
     }
 
     /// <summary>Returns how the attempt has ended, given how its work has.</summary>
-    public TenureEnd? Judge(TenureEnd? end) =>
-        (end?.Kind, stop) switch
+    public TenureEnd Judge(TenureEnd end) =>
+        (end.Kind, stop) switch
         {
             (TenureEndKind.Stopped, RunStop.Cancelled) => new(TenureEndKind.Cancelled),
             // The inner exception's stack shows where the run was waiting.
             (TenureEndKind.Stopped, RunStop.TimedOut) => new(
                 TenureEndKind.Faulted,
-                new TimeoutException($"The run {Cause}.", end!.Value.Error)
+                new TimeoutException($"The run {Cause}.", end.Error)
             ),
             _ => end,
         };

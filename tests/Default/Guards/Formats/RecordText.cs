@@ -68,7 +68,11 @@ internal static class RecordText
         );
 
     private static (string, byte[]) Spec(LockKey key, SpecRecord r) =>
-        ($"spec {key} {r.Class} {Convert.ToHexString(r.Arguments)} {r.OnLost} timeout={r.StartTimeoutMs}", r.Encode());
+        (
+            $"spec {key} {r.Class} {Convert.ToHexString(r.Arguments)} {r.OnLost ?? OnLost.FailFast} "
+                + $"timeout={r.StartTimeoutMs}",
+            r.Encode()
+        );
 
     private static (string, byte[]) Claim(string title, ClaimRecord r) =>
         ($"{title} {r.Pid} {r.Class} since={r.SinceMs} restarts={r.Restarts}", r.Encode());

@@ -138,37 +138,6 @@ public sealed class ClusterSingletonTests
         Assert.Contains("AddPaxtor(\"orders\")", error.Message, StringComparison.Ordinal);
     }
 
-    [Theory]
-    [InlineData(OnLost.FailFast)]
-    [InlineData(OnLost.Fence)]
-    public async Task ServiceThatIgnoresTheStop_IsEndedWithItsNode_OrLeftToTheFence(OnLost onLost)
-    {
-        await using TestVoter voter = new();
-        await voter.StartAsync();
-        TaskCompletionSource never = new();
-        TaskCompletionSource<Exception> fatal = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        stage.Play = async (act, _) => await never.Task;
-        IHost host = await StartAsync(
-            s =>
-                s.Configure<HostOptions>(static o => o.ShutdownTimeout = TimeSpan.FromMilliseconds(300))
-                    .AddClusterSingleton<Actor>("stage", o => o.OnLost = onLost),
-            o =>
-            {
-                voter.Configure(o);
-                o.OnFatal = e => fatal.TrySetResult(e);
-            }
-        );
-        Stage.Act act = await stage.ActAsync(1);
-        await Record.ExceptionAsync(() => host.StopAsync());
-        if (onLost == OnLost.FailFast)
-            Assert.Contains("\"stage\"", (await fatal.Task.WaitAsync(Wait.Limit)).Message, StringComparison.Ordinal);
-        else
-            Assert.False(act.Tenure.IsHeld);
-        Assert.Equal(onLost == OnLost.FailFast, fatal.Task.IsCompleted);
-        never.SetResult();
-        await ((IAsyncDisposable)host).DisposeAsync();
-    }
-
     [Fact]
     public async Task Metrics_TellStartsFaultsAndWhatRuns()
     {

@@ -76,7 +76,7 @@ public sealed class SingletonElectorTests
     }
 
     [Fact]
-    public void StopOfWorkThatGoesOn_KeepsTheOwnership_UntilItIsAbandoned()
+    public void StopOfWorkThatGoesOn_KeepsTheOwnership()
     {
         FakeWork a = new(world.A) { Heeds = false };
         world.Until(() => a.IsRunning);
@@ -84,10 +84,7 @@ public sealed class SingletonElectorTests
         a.StopElector();
         world.Run(60);
         Assert.False(b.IsRunning);
-        world.A.Loop.RunNow(a.Elector.Abandon);
-        world.Until(() => b.IsRunning, 1);
-        Assert.True(a.Began[0].Tenure.Lost.IsCancellationRequested);
-        Assert.Equal(SingletonPhase.Stopped, a.Phase);
+        Assert.True(a.Began[0].Tenure.IsHeld);
     }
 
     [Fact]

@@ -201,6 +201,7 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>
 
     private void Fault(ProcessCell cell, Exception error)
     {
+        cell.EndHandler();
         Trace?.End(error);
         bool exits = cell.Kind.ExitsOn(error, cancelled);
         End(cell).Faulted(error, cell.Pid);

@@ -208,6 +208,7 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
 
     private void Fault(ProcessCell cell, Exception error)
     {
+        cell.EndHandler();
         EndToken(cell);
         Trace?.End(error);
         bool exits = cell.Kind.ExitsOn(error, IsAbandoned && Method.TakesToken);

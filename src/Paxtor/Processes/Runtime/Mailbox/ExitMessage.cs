@@ -18,7 +18,7 @@ internal sealed class ExitMessage(Pid from, ExitReason reason, ExitMessage? olde
 
     protected override ValueTask Handle(ProcessCell cell) =>
         !IsOfLink || cell.TakePendingExit(from, this)
-            ? ((IExitHandler)cell.Target!).OnExitAsync(from, reason)
+            ? ((IExitHandler)cell.Target!).OnExitAsync(from, reason, cell.MessageToken)
             : ValueTask.CompletedTask;
 }
 
@@ -31,6 +31,11 @@ internal sealed class DownMessage(long reference, ExitReason reason) : HandlerMe
 
     protected override ValueTask Handle(ProcessCell cell) =>
         cell.TakeMonitor(reference) is { } monitor
-            ? ((IDownHandler)cell.Target!).OnDownAsync(new MonitorRef(reference), monitor.Target, reason)
+            ? ((IDownHandler)cell.Target!).OnDownAsync(
+                new MonitorRef(reference),
+                monitor.Target,
+                reason,
+                cell.MessageToken
+            )
             : ValueTask.CompletedTask;
 }

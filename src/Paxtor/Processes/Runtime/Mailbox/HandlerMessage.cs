@@ -23,7 +23,7 @@ internal abstract class HandlerMessage : ProcessMessage
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            cell.Fault(e);
+            Fault(cell, e);
         }
 
         return true;
@@ -42,7 +42,7 @@ internal abstract class HandlerMessage : ProcessMessage
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            cell.Fault(e);
+            Fault(cell, e);
         }
 
         return true;
@@ -56,4 +56,14 @@ internal abstract class HandlerMessage : ProcessMessage
 
     /// <summary>The handler has returned.</summary>
     protected virtual void Handled(ProcessCell cell) { }
+
+    /// <summary>The handler has thrown, and that is about to end the process.</summary>
+    protected virtual void Failed(Exception error) { }
+
+    private void Fault(ProcessCell cell, Exception error)
+    {
+        cell.EndHandler();
+        Failed(error);
+        cell.Fault(error);
+    }
 }

@@ -29,7 +29,7 @@ internal abstract class OneWayMessage : HandlerMessage
         where TContract : class
         where TRequest : struct, ISendRequest<TRequest, TContract>
     {
-        CancellationToken stopping = TRequest.Method.TakesToken ? cell.Stopping : default;
+        CancellationToken stopping = TRequest.Method.TakesToken ? cell.MessageToken : default;
         return cell.Runtime.Filters is { } filters
             ? filters.SendAsync(cell, target, request, stopping)
             : request.InvokeAsync(target, stopping);

@@ -31,21 +31,26 @@ internal sealed class ReminderMessage(
 
         if (!tryBegin())
             return;
-        try
-        {
-            if (cell.Target is not IReminderHandler handler)
-                throw new ContractException(
-                    $"{cell.Kind.Name} has the reminder '{reminder.Name}', but no longer implements IReminderHandler: "
-                        + "implement it, or delete the state with its reminders (paxtor state delete)."
-                );
-            await handler.OnReminderAsync(reminder).ConfigureAwait(OwnContext.IsCurrent);
-        }
-        catch (Exception e)
-        {
-            failed(reminder, e);
-            throw;
-        }
+        if (cell.Target is not IReminderHandler handler)
+            throw new ContractException(
+                $"{cell.Kind.Name} has the reminder '{reminder.Name}', but no longer implements IReminderHandler: "
+                    + "implement it, or delete the state with its reminders (paxtor state delete)."
+            );
+        CancellationToken cancellationToken = cell.MessageToken;
+        await handler.OnReminderAsync(reminder, cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
+
+        // A handler may return early instead of throwing. One that cancels its own token, by exiting, has finished.
+        if (cell.Runtime.HasCancelledHandlers && TakesToken(handler))
+            cancellationToken.ThrowIfCancellationRequested();
     }
 
     protected override void Handled(ProcessCell cell) => handled(reminder);
+
+    protected override void Failed(Exception error) => failed(reminder, error);
+
+    private static bool TakesToken(IReminderHandler handler)
+    {
+        Func<Reminder, CancellationToken, ValueTask> implementation = handler.OnReminderAsync;
+        return implementation.Method.DeclaringType != typeof(IReminderHandler);
+    }
 }

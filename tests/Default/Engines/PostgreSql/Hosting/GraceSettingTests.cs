@@ -13,6 +13,11 @@ public sealed class GraceSettingTests
     [InlineData("actor", "SessionTimeToLive", "10s", 10)]
     [InlineData("fenced", "SessionTimeToLive", "10s", 0)]
     [InlineData("locks", "SessionTimeToLive", "10s", 0)]
+    [InlineData("singleton", "OnLost", "Fence", 0)]
+    [InlineData("actor", "OnLost", "Fence", 0)]
+    [InlineData("actor", "OnLost", "FailFast", 10)]
+    [InlineData("strict singleton", "OnLost", "Fence", 10)]
+    [InlineData("strict actor", "OnLost", "Fence", 10)]
     [InlineData("singleton", "SessionTimeToLive", "2s", 0)]
     [InlineData("singleton", "SessionTimeToLive", "3597s", 3)]
     [InlineData("singleton", "SessionCrashDelay", "1h", 0)]
@@ -24,9 +29,13 @@ public sealed class GraceSettingTests
         builder.AddPaxtor().UsePaxtorPostgreSql();
         if (owner == "actor")
             builder.Services.AddProcess<Replicated>();
+        else if (owner == "strict actor")
+            builder.Services.AddProcess<Replicated>(static o => o.OnLost = OnLost.FailFast);
+        else if (owner == "singleton")
+            builder.Services.AddClusterSingleton<Idle>("k");
         else if (owner != "locks")
             builder.Services.AddClusterSingleton<Idle>("k", o =>
-                o.OnLost = owner == "fenced" ? OnLost.Fence : o.OnLost
+                o.OnLost = owner == "fenced" ? OnLost.Fence : OnLost.FailFast
             );
         Assert.Equal(seconds, builder.Settings().Session.Grace.TotalSeconds);
     }

@@ -27,6 +27,28 @@ public sealed class HandlerAnalyzerTests
         Assert.Contains(message, found.GetMessage(), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("IReminderHandler", "OnReminderAsync(Reminder r")]
+    [InlineData("IDownHandler", "OnDownAsync(MonitorRef m, ProcessRef p, ExitReason r")]
+    [InlineData("IExitHandler", "OnExitAsync(Pid p, ExitReason r")]
+    [InlineData("IProcessStop", "OnStopAsync(ExitReason r")]
+    public async Task HandlerInterface_NeedsOneOfItsOverloads(string handler, string method)
+    {
+        Diagnostic found = Assert.Single(await Compiled.AnalyzeAsync($"public class P : {handler} {{ }}"));
+        Assert.Equal("PAX028", found.Id);
+        Assert.Contains(handler, found.GetMessage(), StringComparison.Ordinal);
+        Assert.Empty(
+            await Compiled.AnalyzeAsync(
+                $$"""
+                public class Old : {{handler}} { public ValueTask {{method}}) => default; }
+                public class New : {{handler}} { public ValueTask {{method}}, CancellationToken t) => default; }
+                public class Explicit : {{handler}} { ValueTask {{handler}}.{{method}}) => default; }
+                public class Derived : New { }
+                """
+            )
+        );
+    }
+
     [Fact]
     public async Task ReentrantClass_MayCallItself_ButNotLeaveItsContext()
     {
