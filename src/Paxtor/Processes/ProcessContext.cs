@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Paxtor.Foundation;
 using Paxtor.Processes;
 
@@ -159,28 +158,6 @@ public abstract class ProcessContext
     /// </param>
     public virtual IDisposable StartTimer(Func<ValueTask> callback, TimeSpan delay, TimeSpan? period, bool keepAlive) =>
         throw DefaultMember.NotSupported(this, nameof(StartTimer));
-
-    /// <inheritdoc cref="StartTimer(Func{ValueTask}, TimeSpan, TimeSpan?)"
-    ///     path="/summary|/remarks|/returns|/exception"/>
-    /// <param name="callback">
-    /// The callback. Its token is cancelled when the actor must exit; in a graceful shutdown, it first has time to
-    /// finish. If it throws, the actor exits.
-    /// </param>
-    /// <param name="delay">The time until the first run.</param>
-    /// <param name="period">The time between the end of one run and the start of the next. Null runs it once.</param>
-    /// <param name="keepAlive">Whether the timer keeps the actor from being moved or deactivated when idle.</param>
-    [OverloadResolutionPriority(-1)]
-    public IDisposable StartTimer(
-        Func<CancellationToken, ValueTask> callback,
-        TimeSpan delay,
-        TimeSpan? period = null,
-        bool keepAlive = true
-    )
-    {
-        ArgumentNullException.ThrowIfNull(callback);
-        ProcessCell cell = (ProcessCell)this;
-        return StartTimer(() => callback(cell.MessageToken), delay, period, keepAlive);
-    }
 
     /// <summary>
     /// Sets a durable reminder, which calls <see cref="IReminderHandler"/> at each due time. Completes

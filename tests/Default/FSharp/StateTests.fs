@@ -74,6 +74,8 @@ type Plan(state: DurableState<int>, context: ProcessContext) =
             task {
                 let bill = ReminderChange.Set("bill", Schedule.Every(System.TimeSpan.FromDays 30.0))
                 do! state.SaveWithRemindersAsync(1, bill, ReminderChange.Forget "trial")
+                // One overload takes a token, and a callback that ignores its argument must not be ambiguous.
+                use _ = context.StartTimer((fun _ -> ValueTask.CompletedTask), System.TimeSpan.FromDays 1.0)
                 return [ for reminder in context.GetReminders() -> reminder.Name ]
             }
 
