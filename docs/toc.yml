@@ -36,7 +36,7 @@
       href: guides/serialization.md
     - name: Supervision
       href: guides/supervision.md
-    - name: Hosting and health
+    - name: Hosting and shutdown
       href: guides/hosting.md
     - name: Testing
       href: guides/testing.md

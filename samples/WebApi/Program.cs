@@ -10,7 +10,7 @@ using Paxtor;
 //   curl localhost:5080/ready
 
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
-builder.AddPaxtor();
+builder.AddPaxtor(static options => options.OnLost = OnLost.Fence);
 builder.Services.AddSingleton<SeatStore>();
 WebApplication app = builder.Build();
 

@@ -6,7 +6,7 @@ using Paxtor;
 //   dotnet run --project samples/Worker
 
 HostApplicationBuilder builder = Host.CreateApplicationBuilder(args);
-builder.AddPaxtor();
+builder.AddPaxtor(static options => options.OnLost = OnLost.Fence);
 builder.Services.AddHostedService<Invoicing>();
 await builder.Build().RunAsync();
 

@@ -4,7 +4,7 @@ using Paxtor;
 // The service that ../AppHost and deploy/compose.yaml run three times. Its only setting is the connection string.
 
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
-builder.AddPaxtor();
+builder.AddPaxtor(static options => options.OnLost = OnLost.Fence);
 if (builder.Configuration.GetConnectionString("database") is not null)
     builder.UsePaxtorPostgreSql("database");
 builder.Services.AddProcess<Cart>(options => options.IdleTimeout = TimeSpan.FromMinutes(15));

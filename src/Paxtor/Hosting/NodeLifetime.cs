@@ -9,7 +9,7 @@ namespace Paxtor.Hosting;
 /// </summary>
 internal sealed class NodeLifetime(HostedNode hosted) : IHostedLifecycleService
 {
-    /// <summary>Some hosts, such as <c>WebHost</c>, call only the two methods of <see cref="IHostedService"/>.</summary>
+    /// <summary><c>WebHost</c> and some other hosts call only the methods of <see cref="IHostedService"/>.</summary>
     private bool hasLifecycle;
 
     public Task StartingAsync(CancellationToken cancellationToken)

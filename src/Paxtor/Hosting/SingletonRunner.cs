@@ -10,7 +10,7 @@ namespace Paxtor.Hosting;
 
 /// <summary>
 /// Runs a singleton from the moment at which its host has started until it begins to stop. The ownership is released
-/// only after the service has ended, so one that outlasts the host keeps it; see <see cref="Sessions.Session.Straggler"/>.
+/// only after the service has ended, so one that outlasts the host keeps it until the process exits.
 /// </summary>
 internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposable
 {

@@ -46,5 +46,6 @@ app.MapPost("/report", async (ILocks locks, CancellationToken cancellationToken)
     return Results.Ok(new { held.Token });
 });
 
+// Unhealthy during an outage, so never use it as a liveness probe.
 app.MapHealthChecks("/ready", new() { Predicate = static check => check.Tags.Contains("ready") });
 app.Run();

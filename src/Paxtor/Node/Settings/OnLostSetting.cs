@@ -30,7 +30,7 @@ internal static class OnLostSetting
             || options.SingletonChoices.Contains(OnLost.FailFast);
     }
 
-    /// <summary>Whether the application has <see cref="OnLost.FailFast"/> owners, but no setting for the node.</summary>
+    /// <summary>Whether the application has <see cref="OnLost.FailFast"/> owners, but not the setting.</summary>
     public static bool IsUndecided(PaxtorOptions options, ProcessDeclarations declarations) =>
         options.OnLost is null
         && (

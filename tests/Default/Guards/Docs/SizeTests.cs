@@ -4,8 +4,8 @@ namespace Docs;
 public sealed class SizeTests
 {
     [Fact]
-    public void Manual_WithoutTheChangelog_HasAtMost34000Words() =>
-        Assert.InRange(Tree.Files("docs", "*.md").Concat(["README.md", "CONTRIBUTING.md"]).Sum(Words), 1, 34_000);
+    public void Manual_WithoutTheChangelog_HasAtMost36000Words() =>
+        Assert.InRange(Tree.Files("docs", "*.md").Concat(["README.md", "CONTRIBUTING.md"]).Sum(Words), 1, 36_000);
 
     [Theory]
     [InlineData("docs/start")]

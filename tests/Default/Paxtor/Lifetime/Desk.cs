@@ -153,7 +153,7 @@ internal class Chore(Desk desk, PaxtorNode node) : BackgroundService
 
 internal static class Clerks
 {
-    /// <summary>Makes a handler begin. The task is that of the call, which lasts for <see cref="Handler.Call"/>.</summary>
+    /// <summary>Makes a handler begin. Only for <see cref="Handler.Call"/> does the task wait for it.</summary>
     public static Task BeginAsync(this IClerk clerk, Handler handler) =>
         handler switch
         {

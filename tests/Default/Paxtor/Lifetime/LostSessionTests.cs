@@ -216,7 +216,7 @@ public sealed class LostSessionTests : IAsyncLifetime
         Assert.Empty(report.Entries);
     }
 
-    /// <summary>The lease is revoked, which frees the node's other locks, once no owner can terminate the process.</summary>
+    /// <summary>The node's other locks are freed once no owner can terminate the process.</summary>
     private static async Task<bool> IsTerminatedByLossAsync(Instance host)
     {
         LockHandle held = await host.Node.Locks.AcquireAsync("of the session", Wait.Limit);

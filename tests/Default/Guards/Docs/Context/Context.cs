@@ -37,13 +37,13 @@ public static class InScope
 [ProcessContract("cart.v1")]
 public interface ICart
 {
-    ValueTask<int> AddAsync(string item);
+    ValueTask<int> AddAsync(string item, CancellationToken cancellationToken = default);
 }
 
 [Process("cart.v1")]
 public sealed class Cart : ICart
 {
-    public ValueTask<int> AddAsync(string item) => default;
+    public ValueTask<int> AddAsync(string item, CancellationToken cancellationToken) => default;
 }
 
 [ProcessContract("subscription.v1")]
