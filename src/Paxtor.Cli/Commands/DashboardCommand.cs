@@ -53,7 +53,7 @@ internal static class DashboardCommand
             if (!Running.AspNetCore.IsPresent)
                 return await Running.AspNetCore.RunAgainAsync().ConfigureAwait(false);
 
-            PaxtorOptions options = client.Cluster.Read(parsed);
+            PaxtorOptions options = client.Cluster.ReadOrFind(parsed);
             client.Engine.Apply(parsed, options);
             MemberSigner? signer = ReadSigner(parsed.GetValue(data), options);
             return await client

@@ -40,7 +40,7 @@ internal static class StatusCommand
         Client client = new(command);
         return CommandErrors.SetAction(command, (parsed, cancellationToken) =>
         {
-            PaxtorOptions options = client.Cluster.Read(parsed);
+            PaxtorOptions options = client.Cluster.ReadOrFind(parsed);
             if (options.Quorum.Count > 0 && client.Engine.IsEtcdByVariable(parsed))
                 Output.Warn("PAXTOR_ENGINE is 'etcd', but voters are given; asking those. Add --engine quorum.");
             else

@@ -96,10 +96,6 @@ internal sealed class ClusterOptions
     /// <summary>Reads the settings from the command line and the environment.</summary>
     public PaxtorOptions Read(ParseResult result)
     {
-        string? ofThisRun =
-            isClient || result.CommandResult.Command.Name == LockCommand.Name
-                ? ProjectSettings.Load(result, result.GetValue(cluster) ?? Variables.ReadClean("PAXTOR_CLUSTER"))
-                : null;
         PaxtorOptions options = new()
         {
             Name = isClient ? null : result.GetValue(name) ?? Variables.Read("PAXTOR_NAME"),
@@ -112,9 +108,7 @@ internal sealed class ClusterOptions
             // Whatever DOTNET_ENVIRONMENT says. A guarded command goes on while this process is paused.
             SurvivePauses = false,
         };
-        if (ofThisRun is not null)
-            (options.Secret, options.SecretFile, options.IsLoopbackOnly) = (ofThisRun, null, true);
-        else if (options.SecretFile is null)
+        if (options.SecretFile is null)
             options.Secret = Variables.Read(Credentials.Secret);
         if (!isClient && result.GetValue(sessionTimeToLive) is { } timeToLive)
             options.SessionTimeToLive = Seconds("--session-ttl", timeToLive);
@@ -131,13 +125,27 @@ internal sealed class ClusterOptions
     }
 
     /// <summary>
+    /// Like <see cref="Read"/>, but falls back on the application in the working directory. Only for a command that
+    /// cannot work without a cluster: any other would join one unasked, or fail over settings that it does not need.
+    /// </summary>
+    public PaxtorOptions ReadOrFind(ParseResult result)
+    {
+        string? named = result.GetValue(cluster) ?? Variables.ReadClean("PAXTOR_CLUSTER");
+        string? secretOfThisRun = ProjectSettings.Load(result, named);
+        PaxtorOptions options = Read(result);
+        if (secretOfThisRun is not null)
+            (options.Secret, options.SecretFile, options.IsLoopbackOnly) = (secretOfThisRun, null, true);
+        return options;
+    }
+
+    /// <summary>
     /// Reads the settings for a command that sends one request and ends. Its request time-out is longer than a node's,
     /// because the command begins without a connection, and no other work waits for it.
     /// </summary>
     /// <exception cref="PaxtorConfigurationException">The environment has a wrong time-out.</exception>
     public PaxtorOptions ReadToAsk(ParseResult result)
     {
-        PaxtorOptions options = Read(result);
+        PaxtorOptions options = ReadOrFind(result);
         options.RequestTimeout = ReadSeconds(TimeoutVariable) ?? AskingTimeout;
         return options;
     }

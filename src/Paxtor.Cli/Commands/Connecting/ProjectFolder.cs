@@ -5,6 +5,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Configuration.UserSecrets;
 using Paxtor.Hosting;
 using Paxtor.Node;
+using Paxtor.Quorum.Storage;
 
 namespace Paxtor.Cli.Commands;
 
@@ -15,8 +16,9 @@ internal sealed partial class ProjectFolder
     {
         string[] projects = Directory.GetFiles(".", "*.*proj", new EnumerationOptions());
         Project = string.Concat(projects.Select(static p => SettingFile.Read("The project", p)));
+        DataDirectories = FindDataDirectories();
         // A published application has appsettings.Development.json too.
-        string usual = projects is [] && !Directory.Exists(DevelopmentDefaults.Folder) ? "Production" : "Development";
+        string usual = projects is [] && DataDirectories is [] ? "Production" : "Development";
         string name = Variables.ReadClean("DOTNET_ENVIRONMENT")
             ?? Variables.ReadClean("ASPNETCORE_ENVIRONMENT")
             ?? usual;
@@ -36,6 +38,18 @@ internal sealed partial class ProjectFolder
     public string Project { get; }
 
     public bool IsDevelopment { get; }
+
+    /// <summary>The data directories that nodes in Development have left here.</summary>
+    public string[] DataDirectories { get; }
+
+    /// <summary>The folder alone proves nothing: in the home directory, it holds the sockets of pools.</summary>
+    private static string[] FindDataDirectories()
+    {
+        if (!Directory.Exists(DevelopmentDefaults.Folder))
+            return [];
+        string[] all = Directory.GetDirectories(DevelopmentDefaults.Folder, "*", new EnumerationOptions());
+        return Array.FindAll(all, static directory => File.Exists(Path.Join(directory, IdentityStore.Name)));
+    }
 
     private void Add(string file)
     {

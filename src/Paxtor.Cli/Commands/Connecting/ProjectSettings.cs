@@ -38,8 +38,8 @@ internal static class ProjectSettings
         IConfiguration section = ConnectionString.Apply(name, own, new PaxtorOptions());
         string? voters = List("Quorum"),
             endpoints = List("Etcd:Endpoints");
-        DevelopmentPort? running = folder.IsDevelopment ? FindRunning(section, cluster, folder.Sources) : null;
-        bool hasRun = folder.IsDevelopment && Directory.Exists(DevelopmentDefaults.Folder);
+        DevelopmentPort? running = folder.IsDevelopment ? FindRunning(section, cluster, folder) : null;
+        bool hasRun = folder.IsDevelopment && folder.DataDirectories is not [];
         // Code selects PostgreSQL, and the package also serves to fence writes with another engine.
         string? engine = EngineOptions.Canonical(Option("--engine")?.Tokens[0].Value ?? EngineOptions.Variable)
             ?? (
@@ -112,17 +112,15 @@ internal static class ProjectSettings
     }
 
     /// <summary>A running node overrides the files, since code or a launch profile may have done so.</summary>
-    private static DevelopmentPort? FindRunning(IConfiguration section, string? cluster, List<string> sources)
+    private static DevelopmentPort? FindRunning(IConfiguration section, string? cluster, ProjectFolder folder)
     {
-        const string Folder = DevelopmentDefaults.Folder;
-        string usual = TypedText.Unpad(section["DataDirectory"]) ?? Path.Join(Folder, "data");
-        string[] all = Directory.Exists(Folder) ? Directory.GetDirectories(Folder, "*", new EnumerationOptions()) : [];
-        foreach (string directory in all.Prepend(usual))
+        string usual = TypedText.Unpad(section["DataDirectory"]) ?? Path.Join(DevelopmentDefaults.Folder, "data");
+        foreach (string directory in folder.DataDirectories.Prepend(usual))
         {
             string? wanted = cluster ?? (directory == usual ? null : section["Cluster"] ?? "paxtor");
             if (DevelopmentPort.Find(directory) is not { } port || port.Cluster != (wanted ?? port.Cluster))
                 continue;
-            sources.Add(directory);
+            folder.Sources.Add(directory);
             return port;
         }
 

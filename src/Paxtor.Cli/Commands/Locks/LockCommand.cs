@@ -135,7 +135,7 @@ internal static class LockCommand
                 Timeout = parsed.GetValue(timeout) is { } seconds ? ClusterOptions.Seconds(Timeout, seconds) : null,
             };
             using ILoggerFactory logging = Logging.Factory(parsed.GetValue(log));
-            PaxtorOptions node = cluster.Read(parsed);
+            PaxtorOptions node = cluster.ReadOrFind(parsed);
             engine.Apply(parsed, node, ClusterUse.Creates);
             string[] program = NamedProgram.Locate(parsed.GetRequiredValue(command));
             LockedRun run = new(parsed.GetRequiredValue(key), options, cancellationToken);

@@ -11,6 +11,10 @@ namespace Paxtor.Cli.Tests.Commands;
 /// <summary>In a project's folder, commands find the application's cluster.</summary>
 public sealed class ProjectSettingsTests : IDisposable
 {
+    /// <summary>Starts and stops a pool, whose socket is under the home directory, which is the test's folder.</summary>
+    private const string StartPool =
+        "XDG_RUNTIME_DIR= PAXTOR_POOLS= paxtor pool start --host localhost --until-input-closes </dev/null";
+
     private readonly TempFolder folder = new();
 
     public ProjectSettingsTests() => Write("Shop.csproj", "<Project><UserSecretsId>shop-1</UserSecretsId></Project>");
@@ -84,6 +88,27 @@ public sealed class ProjectSettingsTests : IDisposable
     {
         Write("appsettings.json", settings);
         return ExpectAsync(78, line, message);
+    }
+
+    [Theory]
+    [InlineData(".paxtor/data/meta", "")]
+    [InlineData("appsettings.json", """{ "Paxtor:Quorum": "single" }""")]
+    [InlineData("appsettings.json", "broken")]
+    public async Task PoolStart_NeedsNoCluster_AndLooksForNone(string file, string text)
+    {
+        Write(file, text);
+        await ExpectAsync(0, StartPool);
+    }
+
+    [Fact]
+    public async Task FolderOfThePools_IsNotTakenForAnApplicationsData()
+    {
+        File.Delete(folder["Shop.csproj"]);
+        Write("appsettings.Development.json", "broken");
+        await ExpectAsync(0, $"{StartPool} && test -d .paxtor/pools");
+
+        await ExpectAsync(0, StartPool);
+        await ExpectAsync(78, "paxtor locks", "PAXTOR_QUORUM");
     }
 
     public void Dispose() => folder.Dispose();
