@@ -3,6 +3,9 @@ namespace Paxtor.Quorum.Storage;
 /// <summary>The limits of a voter's storage.</summary>
 internal sealed record StorageOptions
 {
+    /// <summary>The smallest segments that hold the largest request. They leave little room on a full disk.</summary>
+    public static StorageOptions Compact => new() { SegmentBytes = 2 << 20, EntryBytesMax = 7 << 18 };
+
     /// <summary>The full size of a log segment: a multiple of 4 KiB, from 16 KiB to 1 GiB. Default 64 MiB.</summary>
     public int SegmentBytes { get; init; } = 64 << 20;
 

@@ -156,6 +156,12 @@ internal sealed record QuorumVoterOptions
     public long SnapshotBytes { get; init; } = 64 << 20;
 
     /// <summary>
+    /// Whether snapshots omit the watch history, and are logged only for debugging, so that they can be frequent. After
+    /// a restart, a lagging node then rereads its keys.
+    /// </summary>
+    public bool HasLightSnapshots { get; init; }
+
+    /// <summary>
     /// The entries that stay in memory below a snapshot, for followers that are a little behind. Default 1,024.
     /// </summary>
     public int SnapshotTailEntries { get; init; } = 1_024;

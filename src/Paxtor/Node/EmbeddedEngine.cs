@@ -68,8 +68,9 @@ internal sealed partial class EmbeddedEngine(
             IDisk disk = settings.DataDirectory is { } directory
                 ? PhysicalDisk.OpenDirectory(directory, settings.Options.DirectIO)
                 : new MemoryDisk();
-            StorageOptions options = settings.DataDirectory is null
-                ? new StorageOptions { SegmentBytes = 32 << 20 }
+            StorageOptions options =
+                settings.DataDirectory is null ? new StorageOptions { SegmentBytes = 32 << 20 }
+                : settings.SavesDiskSpace ? StorageOptions.Compact
                 : new StorageOptions();
             VoterStorage opened = VoterStorage.Open(
                 disk,
@@ -343,6 +344,9 @@ internal sealed partial class EmbeddedEngine(
             MayFound = settings.Options.Found,
             EndsWithItsVoter = settings.Options.EndsWithItsVoter,
         };
+        // The log reaches back to the snapshot before the last, and both intervals must fit few small segments.
+        if (settings.SavesDiskSpace)
+            options = options with { SnapshotBytes = 512 << 10, HasLightSnapshots = true };
         options.Validate();
         return new QuorumVoter(
             options,

@@ -68,10 +68,8 @@ internal sealed class SnapshotTaker(
         if (Room.NeedsSnapshot)
             notBefore = begunAt + clock.ToTimestamp(FullDisk.First);
         RaftSnapshot meta = raft.DescribeSnapshot(raft.Applied);
-        saving = SnapshotData.InSteps(
-            meta,
-            machine.Capture(withHistory: !Room.IsFull).EncodeInSteps(options.SnapshotStepBytes)
-        );
+        bool withHistory = !Room.IsFull && !options.HasLightSnapshots;
+        saving = SnapshotData.InSteps(meta, machine.Capture(withHistory).EncodeInSteps(options.SnapshotStepBytes));
         BeginCount();
         worker.SaveSnapshot(saving);
     }
@@ -84,7 +82,8 @@ internal sealed class SnapshotTaker(
             // A snapshot that was replaced by one of the leader does not count: it was never encoded.
             QuorumMetrics.Snapshots.Add(1);
             QuorumMetrics.SnapshotDuration.Record(clock.GetElapsedTime(begunAt).TotalSeconds);
-            VoterLogMessages.SnapshotTaken(logger, index, saved.LengthBytes);
+            LogLevel level = options.HasLightSnapshots ? LogLevel.Debug : LogLevel.Information;
+            VoterLogMessages.SnapshotTaken(logger, level, index, saved.LengthBytes);
         }
 
         saving = null;

@@ -17,8 +17,8 @@ internal static partial class VoterLogMessages
     [LoggerMessage(4, LogLevel.Information, "Quorum restored. {Leader} is the leader in term {Term}.")]
     public static partial void QuorumBack(ILogger logger, string leader, ulong term);
 
-    [LoggerMessage(5, LogLevel.Information, "Snapshot of entry {Index} taken, {Bytes} bytes.")]
-    public static partial void SnapshotTaken(ILogger logger, ulong index, long bytes);
+    [LoggerMessage(EventId = 5, Message = "Snapshot of entry {Index} taken, {Bytes} bytes.")]
+    public static partial void SnapshotTaken(ILogger logger, LogLevel level, ulong index, long bytes);
 
     [LoggerMessage(6, LogLevel.Information, "Snapshot of entry {Index} sent to {Peer}, {Bytes} bytes.")]
     public static partial void SnapshotSent(ILogger logger, ulong index, string peer, long bytes);

@@ -47,6 +47,9 @@ internal sealed class NodeSettings
     /// <summary>A voter's directory. Null when it keeps its data in memory.</summary>
     public required string? DataDirectory { get; set; }
 
+    /// <summary>Whether a small data directory matters more than room for the day on which the disk is full.</summary>
+    public bool SavesDiskSpace { get; init; }
+
     public required NodeCredentials Credentials { get; init; }
 
     /// <summary>The credentials that the node uses at this moment.</summary>
@@ -173,6 +176,8 @@ internal sealed class NodeSettings
             IsVoter = votes,
             Zone = TypedText.Unpad(options.Zone) ?? "",
             DataDirectory = used,
+            // A program without a host has no environment. As the only voter that nobody can join, it is a trial.
+            SavesDiskSpace = used is not null && (options.IsDevelopment ?? (named is null && listen is null)),
             Credentials = credentials,
             Session = new SessionOptions
             {

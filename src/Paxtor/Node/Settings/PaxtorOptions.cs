@@ -136,7 +136,8 @@ public sealed class PaxtorOptions
     /// <para>A client with a data directory and <see cref="Listen"/> is eligible to become a voter through
     /// <c>paxtor quorum set</c>.</para>
     /// <para>Use a local disk with room for 1 GiB plus five times the size of the store. A new voter preallocates two
-    /// log files of 64 MiB and a reserve of 8 MiB; on a smaller disk it takes less, but allow at least 16 MiB.</para>
+    /// log files of 64 MiB and a reserve of 8 MiB; on a smaller disk it takes less, but allow at least 16 MiB. In
+    /// Development, and as a <c>single</c> node without a host or <see cref="Listen"/>, its files have 2 MiB.</para>
     /// <para>If a majority of the disks is full and the store outgrows those files, new locks and actors are rejected.
     /// Held locks remain, and the cluster recovers within a minute after space is freed.</para>
     /// </remarks>
