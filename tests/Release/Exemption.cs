@@ -5,7 +5,6 @@ namespace Release;
 internal enum Treatment
 {
     Fails,
-    Hasty,
     Skip,
     Loses,
 }
@@ -24,7 +23,7 @@ internal sealed class Exemption(Treatment treatment, string pattern)
         [
             .. from line in File.ReadLines(List)
             where line is not ([] or ['#', ..])
-            let parts = Regex.Match(line, @"^(fails|hasty|skip|loses) +(\S.*?) +# +\S")
+            let parts = Regex.Match(line, @"^(fails|skip|loses) +(\S.*?) +# +\S")
             select parts.Success
                 ? new Exemption(Enum.Parse<Treatment>(parts.Groups[1].Value, ignoreCase: true), parts.Groups[2].Value)
                 : throw new FormatException($"{List}: expected 'KIND NAME # REASON', but found: {line}"),

@@ -21,20 +21,15 @@ foreach (string program in programs)
     using Internals internals = new(program);
     string[] tests = internals.Remove(report, exemptions);
     // By exclusion, since xUnit would add a -method to those in the options.
-    runs.AddRange(
-        from test in tests
-        where !exemptions.Any(e => e.Covers(Treatment.Skip, test))
-        group test by exemptions.Any(e => e.Covers(Treatment.Hasty, test)) into chosen
-        let others = tests.Except(chosen).SelectMany(static t => new[] { "-method-", t })
-        select new TestRun(program, chosen.Key, [.. others, .. options])
-    );
+    IEnumerable<string> exclusions = tests
+        .Where(test => exemptions.Any(e => e.Covers(Treatment.Skip, test)))
+        .SelectMany(static test => new[] { "-method-", test });
+    runs.Add(new TestRun(program, [.. exclusions, .. options]));
 }
 
 Product.ReplaceIn(tree);
 string results = Environment.GetEnvironmentVariable("PAXTOR_RESULTS") is { Length: > 0 } folder ? folder : tree;
-await Parallel.ForEachAsync(runs.Where(static r => !r.IsHasty), (run, _) => RunAsync(run));
-foreach (TestRun run in runs.Where(static r => r.IsHasty))
-    await RunAsync(run);
+await Parallel.ForEachAsync(runs, (run, _) => RunAsync(run));
 
 if (args.Length == 1)
 {

@@ -5,11 +5,10 @@ namespace Release;
 
 /// <summary>One process of a test program.</summary>
 /// <param name="Program">The test assembly.</param>
-/// <param name="IsHasty">Whether its nodes keep their real deadlines.</param>
 /// <param name="Options">xUnit's options.</param>
-internal sealed record TestRun(string Program, bool IsHasty, string[] Options)
+internal sealed record TestRun(string Program, string[] Options)
 {
-    public string Title => Path.GetFileNameWithoutExtension(Program) + (IsHasty ? "-hasty" : "");
+    public string Title => Path.GetFileNameWithoutExtension(Program);
 
     /// <summary>Runs the tests, and returns how many passed.</summary>
     public async Task<int> RunAsync(string resultFolder, Report report)
@@ -23,7 +22,7 @@ internal sealed record TestRun(string Program, bool IsHasty, string[] Options)
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-            Environment = { ["PAXTOR_TEST_STALL_ALLOWANCE"] = IsHasty ? "0" : "15", ["PAXTOR_LONG"] = "0" },
+            Environment = { ["PAXTOR_LONG"] = "0" },
         };
         Stopwatch watch = Stopwatch.StartNew();
         using Process process = Process.Start(start)!;
