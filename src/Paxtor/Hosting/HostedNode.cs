@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Paxtor.Locks;
@@ -45,9 +46,12 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
         settings = NodeSettings.Read(options);
         timeouts = HostTimeouts.Read(services);
         // A container without a host would never signal its start.
-        settings.HasHost = services?.GetService(typeof(IHostApplicationLifetime)) is not null;
+        IHostApplicationLifetime? lifetime = services?.GetService<IHostApplicationLifetime>();
+        settings.HasHost = lifetime is not null;
         settings.Options.StopTimeout = timeouts.StopTimeout(options);
         Node = new PaxtorNode(settings, loggers, services) { StartOnRequest = StartEarlyAsync };
+        // Tests often remove all hosted services, and NodeLifetime with them.
+        lifetime?.ApplicationStarted.UnsafeRegister(_ => OnHostStarted(), null);
     }
 
     public PaxtorNode Node { get; }
@@ -86,8 +90,8 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
 
     public void OnHostStarted()
     {
-        Node.SetTakesWork(true);
         hostStarted.Cancel();
+        Node.SetTakesWork(true);
     }
 
     /// <param name="deadline">Cancelled when the host waits no longer.</param>
@@ -105,8 +109,7 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
 
     public ValueTask DisposeAsync()
     {
-        // Its timer would keep the services that have registered with it in memory.
-        finishTimeOver.CancelAfter(Timeout.InfiniteTimeSpan);
+        finishTimeOver.Cancel();
         return Node.DisposeAsync();
     }
 
@@ -131,6 +134,8 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
         try
         {
             await Node.StartAsync(cancellationToken).ConfigureAwait(false);
+            if (HostStarted.IsCancellationRequested)
+                Node.SetTakesWork(true);
             DevelopmentDefaults.IgnoreInGit(settings.DataDirectory, environment, log);
             DevelopmentPort.Publish(options, Node);
             using CancellationTokenSource patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -189,7 +194,8 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
     [LoggerMessage(
         EventId = 206,
         Level = LogLevel.Information,
-        Message = "The node starts before its host, because the application has made a request."
+        Message = "The node starts before its host, because the application has made a request. Singletons, jobs, "
+            + "reminders and other nodes' new actors wait until the host has started."
     )]
     private static partial void LogEarlyStart(ILogger log);
 

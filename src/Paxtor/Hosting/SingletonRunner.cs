@@ -106,10 +106,12 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Called for a host that was not stopped.</summary>
+    /// <summary>Ends the service of a host that is disposed before it has stopped.</summary>
     public async ValueTask DisposeAsync()
     {
         using CancellationTokenSource limit = new(DisposeTimeout);
+        if (Volatile.Read(ref elector) is { } begun)
+            CancelWork(begun, limit.Token);
         await StopAsync(limit.Token).ConfigureAwait(false);
     }
 

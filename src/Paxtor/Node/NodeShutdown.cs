@@ -86,8 +86,13 @@ internal sealed partial class NodeShutdown(NodeRuntime node)
     {
         TimeProvider time = node.Loop.Time;
         node.Processes.BeginStop();
-        if (hostDeadline is not null)
+        if (hostDeadline is not null && node.Processes.DoesApplicationWork)
+        {
+            node.Processes.BeginServing();
             await WaitForWorkAsync(hostDeadline.FinishTimeOver).ConfigureAwait(false);
+            node.Processes.EndServing();
+        }
+
         TimeSpan waited = time.GetElapsedTime(leavingSince);
         Task drained = node.Processes.DrainAsync(node.Settings.Options.StopTimeout, waited).AsTask();
         if (hostDeadline is not null)

@@ -284,7 +284,7 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// connections.
     /// </summary>
     /// <remarks>
-    /// Shutdown takes at most <see cref="PaxtorOptions.StopTimeout"/>, plus a moment to close files, sockets and logs.
+    /// This takes at most <see cref="PaxtorOptions.StopTimeout"/>, plus a moment to close files, sockets and logs.
     /// An <see cref="OnLost.FailFast"/> owner that is still running then has its <c>Lost</c> token cancelled, and gets
     /// one <see cref="PaxtorOptions.SessionMargin"/> to return. If it does not, <see cref="PaxtorOptions.OnFatal"/> is
     /// called before this method returns. The node of a host leaves it until the session expires, so that the process

@@ -21,6 +21,8 @@ internal static partial class StartChecks
         bool isDevelopment = settings.Options.IsDevelopment ?? PauseSetting.IsDevelopmentProcess();
         if (!isDevelopment && OnLostSetting.IsUndecided(settings.Options, settings.Declarations))
             LogOnLost(logger);
+        if (settings.Options.OnLost == OnLost.Fence && OnLostSetting.MayTerminate(settings.Options))
+            LogOnLostOverridden(logger);
     }
 
     /// <summary>Leaves the virtual actors whose constructors need a missing service to other nodes.</summary>
@@ -92,6 +94,14 @@ internal static partial class StartChecks
             + "fencing tokens, or to FailFast to confirm this default."
     )]
     private static partial void LogOnLost(ILogger logger);
+
+    [LoggerMessage(
+        EventId = 236,
+        Level = LogLevel.Information,
+        Message = "Paxtor:OnLost is Fence, but an actor class or singleton sets OnLost to FailFast, so it can still "
+            + "terminate this process. Binding its options with Bind sets that too, unless the section says Fence."
+    )]
+    private static partial void LogOnLostOverridden(ILogger logger);
 
     [LoggerMessage(EventId = 200, Level = LogLevel.Warning, Message = "{Warning}")]
     private static partial void LogWarning(ILogger logger, string warning);

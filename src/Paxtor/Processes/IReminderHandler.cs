@@ -46,7 +46,7 @@ public interface IReminderHandler
     /// <param name="reminder">The reminder that is due.</param>
     /// <param name="cancellationToken">
     /// Cancelled when the actor must exit. In a graceful shutdown, the handler first has time to finish. If it returns
-    /// after the shutdown has cancelled the token, the reminder is delivered again.
+    /// after a shutdown or move has cancelled the token, the reminder is delivered again.
     /// </param>
     ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken) => OnReminderAsync(reminder);
 

@@ -70,7 +70,7 @@ internal sealed class NameHost(NameService service, NameClaims claims)
 
     /// <summary>
     /// False while the application starts or stops. Then no reminder is delivered, and a process starts only for this
-    /// node's own callers, since a hosted service may need it, or for messages that have no other mailbox.
+    /// node's own callers, since a hosted service may need it, or for a move that brings messages along.
     /// </summary>
     public bool TakesWork { get; set; } = true;
 
@@ -154,8 +154,7 @@ internal sealed class NameHost(NameService service, NameClaims claims)
                 continue;
             }
 
-            bool mustWaitForHost = !TakesWork && from is not null && request.Mail == 0;
-            if (leaving || mustWaitForHost || (KeepsOut && !request.IsLastResort))
+            if (Refuses(request, from))
                 return new StartNameReply(StartNameOutcome.Leaving, Names: Count);
             // The class is declared here, but this node may not have the name. So the caller asks another node.
             if (Access.KeyPrefixes is not null && KeyAccess.Refuse(Access, Runtime.Node, request.Key) is { } denial)
@@ -199,6 +198,17 @@ internal sealed class NameHost(NameService service, NameClaims claims)
         name.Session!.Detach(name);
         Forget(name);
         mail?.Open(name.MovedTo);
+    }
+
+    private bool Refuses(StartNameRequest request, string? from)
+    {
+        if (KeepsOut && !request.IsLastResort)
+            return true;
+        bool isOwn = from is null;
+        // On the last node, a handler that is finishing has no other place for the actors that it calls.
+        if (leaving)
+            return !(isOwn && !request.IsRestart && Runtime.ServesRunningWork);
+        return !TakesWork && !isOwn && request.Mail == 0;
     }
 
     private async ValueTask ReleaseClaimAsync(Activation name, StoreKey? record)
@@ -345,7 +355,7 @@ internal sealed class NameHost(NameService service, NameClaims claims)
                     request.MovesFrom,
                     name is StatefulActivation { Reads: var reads } ? reads : [],
                     deadline,
-                    () => !leaving && cell.Phase == ProcessPhase.Starting
+                    () => (!leaving || Runtime.ServesRunningWork) && cell.Phase == ProcessPhase.Starting
                 )
                 .ConfigureAwait(false);
             if (result.Outcome == ClaimOutcome.Claimed && name.TryAttach(cell, result.Session!, result.Revision))

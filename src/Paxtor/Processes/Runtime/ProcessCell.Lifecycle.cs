@@ -51,6 +51,8 @@ internal sealed partial class ProcessCell
             extras.Unserved = rest is MailboxSentinel ? null : rest;
             if (!MayFinishHandler(reason))
                 CancelHandler();
+            if (!runtime.LetsFinish(reason))
+                extras.Messages?.Cancel(extras.Messages.Use);
             if (!inTurn && extras.Stopping is { } stopping)
                 BeginCancel(stopping);
         }
@@ -150,7 +152,8 @@ internal sealed partial class ProcessCell
     }
 
     /// <summary>
-    /// The token of handlers for which no caller waits. It is cancelled when that of a call would be, and at the end.
+    /// The token of handlers for which no caller waits. Since no timeout limits them, it is cancelled at any exit,
+    /// except while the node's shutdown lets them finish.
     /// </summary>
     public CancellationToken MessageToken
     {
@@ -159,7 +162,7 @@ internal sealed partial class ProcessCell
             lock (this)
             {
                 HandlerToken token = Extras.OpenMessageToken(runtime);
-                if (phase >= ProcessPhase.Exiting && !MayFinishHandler(extras!.Reason!))
+                if (phase >= ProcessPhase.Exiting && !runtime.LetsFinish(extras!.Reason!))
                     token.Cancel(token.Use);
                 return token.Token;
             }
@@ -197,7 +200,7 @@ internal sealed partial class ProcessCell
 
     /// <summary>Whether the exit is not aimed at the running handlers, so that they have time to reply.</summary>
     public bool MayFinishHandler(ExitReason reason) =>
-        (runtime.LetsHandlersFinish && reason.Kind == ExitKind.Shutdown)
+        runtime.LetsFinish(reason)
         || (kind.FullyInterleaved && reason.Kind == ExitKind.Normal)
         || ReferenceEquals(reason, IProcessTenure.MovesReason);
 

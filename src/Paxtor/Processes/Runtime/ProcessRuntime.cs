@@ -22,6 +22,7 @@ internal sealed partial class ProcessRuntime
     public const string NameTaken = "the name is taken";
     private volatile bool stopping;
     private volatile bool letsHandlersFinish;
+    private volatile bool servesRunningWork;
     private volatile ProcessDrain? stop;
 
     /// <param name="node">The node's name.</param>
@@ -338,7 +339,8 @@ internal sealed partial class ProcessRuntime
     /// <returns>The process, and its start, which launches or drops it.</returns>
     public (ProcessCell Cell, ClassStart Start) Reserve(ProcessSpec spec, EventLoop? loop = null)
     {
-        ThrowIfStopping();
+        if (!servesRunningWork)
+            ThrowIfStopping();
         ClassStart start = new(spec) { Loop = loop };
         return (new ProcessCell(this, KindOf(spec), start), start);
     }
@@ -404,6 +406,21 @@ internal sealed partial class ProcessRuntime
         }
     }
 
+    /// <summary>Lets virtual actors start after <see cref="BeginStop"/>, until <see cref="EndServing"/>.</summary>
+    public void BeginServing() => servesRunningWork = true;
+
+    /// <summary>Asks the virtual actors that have started meanwhile to exit.</summary>
+    public void EndServing()
+    {
+        servesRunningWork = false;
+        foreach (ProcessCell cell in Table.Snapshot())
+        {
+            // One that traps exits may have its signal already.
+            if (cell.ClusterName is not null && !cell.TrapExits)
+                cell.OnExitRequest(NodePid, ExitReason.Shutdown);
+        }
+    }
+
     /// <summary>The second half of <see cref="StopAsync"/>.</summary>
     /// <param name="timeout">The longest time for the stop.</param>
     /// <param name="waited">The time that handlers have already had to finish.</param>
@@ -424,7 +441,11 @@ internal sealed partial class ProcessRuntime
     /// Whether the node has just begun to stop, so that handlers can finish and reply. Then their tokens are cancelled.
     /// Thread-safe.
     /// </summary>
-    public bool LetsHandlersFinish => letsHandlersFinish;
+    /// <param name="reason">The reason for which their process exits.</param>
+    public bool LetsFinish(ExitReason reason) => letsHandlersFinish && reason.Kind == ExitKind.Shutdown;
+
+    /// <summary>Whether virtual actors can start although the node stops, since running work may call them.</summary>
+    public bool ServesRunningWork => servesRunningWork;
 
     /// <summary>Whether the node stops, and the time for handlers to finish is over. Thread-safe.</summary>
     public bool HasCancelledHandlers => stopping && !letsHandlersFinish;
@@ -446,7 +467,7 @@ internal sealed partial class ProcessRuntime
         if (IsAborted)
             return;
         stopping = true;
-        letsHandlersFinish = false;
+        letsHandlersFinish = servesRunningWork = false;
         IsAborted = true;
         Sweeper.Dispose();
         foreach (ProcessCell cell in Table.Snapshot())
@@ -466,9 +487,10 @@ internal sealed partial class ProcessRuntime
     public void KillRest()
     {
         List<ProcessCell> rest = Table.Snapshot();
-        rest.RemoveAll(static c => c.Phase >= ProcessPhase.Exiting);
-        if (rest.Count > 0)
-            ProcessLogMessages.Killing(Log, rest.Count);
+        int running = rest.Count(static c => c.Phase < ProcessPhase.Exiting);
+        if (running > 0)
+            ProcessLogMessages.Killing(Log, running);
+        // Those that are exiting keep their reason, but their cleanup is cancelled.
         foreach (ProcessCell cell in rest)
             cell.RequestExit(ExitReason.Killed);
     }

@@ -18,9 +18,9 @@ namespace Paxtor;
 /// <para>A failed restart counts as a restart and is retried. A replacement starts only after the old child's method
 /// has returned and its locks are released, however long that takes.</para>
 /// <para>A supervisor from <c>AddSupervisor</c> stops before its node, within the host's shutdown timeout. One that is
-/// still running when the node shuts down has a quarter of <c>Paxtor:StopTimeout</c> to stop its children, regardless
-/// of <see cref="ChildSpec.Shutdown"/>. Then all actors are asked to exit, and after half of that timeout they are
-/// killed.</para>
+/// still running when the node shuts down has the <see cref="PaxtorOptions.StopTimeout">time of a handler</see> to stop
+/// its children, regardless of <see cref="ChildSpec.Shutdown"/>. Then all actors are asked to exit, and a quarter of
+/// <c>Paxtor:StopTimeout</c> later they are killed.</para>
 /// <para>OTP's <c>simple_one_for_one</c> and automatic shutdown have no equivalent.</para>
 /// </remarks>
 public class Supervisor : ISupervisor, ISupervisorControl, IExitHandler, IProcessStart, IProcessStop, IAsyncDisposable

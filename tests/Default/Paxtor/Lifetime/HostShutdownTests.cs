@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Paxtor.Hosting;
+using Paxtor.Names;
 using Paxtor.Tests.Hosting;
 
 namespace Paxtor.Tests.Lifetime;
@@ -106,6 +107,72 @@ public sealed class HostShutdownTests : IAsyncLifetime
         await call;
         Assert.True(turn.Token.IsCancellationRequested);
         Assert.False(only.Fatal.IsCompleted);
+    }
+
+    [Fact]
+    public async Task Handler_OnTheLastNode_CanStillCallOtherActors()
+    {
+        await using Instance only = await StartAsync(static s => s.AddProcess<Clerk>());
+        await only.Clerk("callee").WhereAsync();
+        desk.Work = async token =>
+        {
+            await Wait.UntilAsync(async () => await only.Node.Names.LookupAsync<IClerk>("callee", token) is null);
+            await only.Clerk("callee").WhereAsync();
+        };
+        Task call = only.Clerk("a").BeginAsync(Handler.Call);
+        Desk.Turn turn = await desk.TurnAsync(1);
+        await Task.WhenAll(only.Host.StopAsync(), call);
+        Assert.False(turn.Token.IsCancellationRequested);
+        Assert.False(only.Log.Has("timed out"), only.Log.ToString());
+    }
+
+    [Fact]
+    public async Task Cleanup_IsCancelled_BeforeTheNodeGivesUp()
+    {
+        desk.Work = Desk.UntilCancelledAsync;
+        await using Instance only = await StartAsync(static s => s.AddProcess<TidyClerk>());
+        await only.Clerk("a").WhereAsync();
+        Task stop = only.Host.StopAsync();
+        Desk.Turn cleanup = await desk.TurnAsync(1);
+        only.Node.ProcessRuntime.StopRest();
+        Assert.False(cleanup.Token.IsCancellationRequested);
+        only.Node.ProcessRuntime.KillRest();
+        Assert.True(cleanup.Token.IsCancellationRequested);
+        await stop;
+    }
+
+    [Theory]
+    [InlineData(Handler.OneWay)]
+    [InlineData(Handler.Reminder)]
+    public async Task HandlerWithoutACaller_DoesNotHoldUpAMove(Handler handler)
+    {
+        desk.Work = Desk.UntilCancelledAsync;
+        await using Instance first = await StartAsync(static s => s.AddProcess<Clerk>());
+        await first.Clerk("a").BeginAsync(handler);
+        await desk.TurnAsync(1);
+        desk.Work = static _ => Task.CompletedTask;
+        await using Instance second = await StartAsync(static s => s.AddProcess<Clerk>());
+        await first.UntilSeesAsync(second, takesWork: true);
+        NameService names = first.Node.NameService;
+        await Wait.UntilAsync(() =>
+            first.Node.OnStoreAsync<bool>(_ => new(names.Host.All.Single().TryForceMoveTo(second.Node.Name)))
+        );
+        Assert.Equal(second.Node.Name, await second.Clerk("a").WhereAsync());
+        if (handler == Handler.Reminder)
+            Assert.Equal(second.Node.Name, (await desk.TurnAsync(2)).Node);
+    }
+
+    [Fact]
+    public async Task HostThatIsDisposedWhileItStops_CancelsItsRun()
+    {
+        desk.Work = Desk.UntilCancelledAsync;
+        await using Instance only = await StartAsync(AddJob);
+        Desk.Turn run = await desk.TurnAsync(1);
+        foreach (var service in only.Host.Services.GetServices<IHostedService>().OfType<IHostedLifecycleService>())
+            await service.StoppingAsync(CancellationToken.None);
+        IHostedService runner = only.Host.Services.GetServices<IHostedService>().OfType<SingletonRunner>().Single();
+        await ((IAsyncDisposable)runner).DisposeAsync();
+        await Wait.UntilAsync(() => run.Token.IsCancellationRequested);
     }
 
     [Theory]

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Paxtor.Tests.Hosting;
 
@@ -106,6 +107,21 @@ public sealed class HostStartTests : IAsyncLifetime
             await service.StartAsync(CancellationToken.None);
         await desk.TurnAsync(1);
         desk.Finish();
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task HostWhoseServicesAreRemoved_DeliversReminders(bool startsFirst)
+    {
+        desk.Finish();
+        await using Instance only = new(voter, desk, static s => s.AddProcess<Clerk>().RemoveAll<IHostedService>());
+        if (startsFirst)
+            await only.Host.StartAsync();
+        await only.Clerk("a").ArrangeAsync(Handler.Reminder);
+        if (!startsFirst)
+            await only.Host.StartAsync();
+        await desk.TurnAsync(1);
     }
 
     [Fact]

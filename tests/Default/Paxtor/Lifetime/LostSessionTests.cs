@@ -71,6 +71,8 @@ public sealed class LostSessionTests : IAsyncLifetime
             }
 
             await work.TurnAsync(1);
+            bool isOverridden = node == "Fence" && ends && owner is "singleton" or "job" or "class";
+            Assert.Equal(isOverridden, host.Log.Has("Paxtor:OnLost is Fence, but"));
             Assert.Equal((owner, ends), (owner, await IsTerminatedByLossAsync(host)));
             work.Finish();
         }

@@ -40,7 +40,9 @@ internal sealed class ReminderMessage(
         await handler.OnReminderAsync(reminder, cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
 
         // A handler may return early instead of throwing. One that cancels its own token, by exiting, has finished.
-        if (cell.Runtime.HasCancelledHandlers && TakesToken(handler))
+        bool isInterrupted =
+            cell.Runtime.HasCancelledHandlers || ReferenceEquals(cell.ExitReason, IProcessTenure.MovesReason);
+        if (isInterrupted && TakesToken(handler))
             cancellationToken.ThrowIfCancellationRequested();
     }
 
