@@ -6,9 +6,9 @@ using System.Runtime.Loader;
 
 namespace Paxtor.Workers;
 
-// A host of plug-ins: own|all|shared|beside QUORUM FOLDER. Twice, it loads this assembly into a collectible context,
-// runs Plugin and unloads it. The context has its own Paxtor, Microsoft.Extensions too, the host's Paxtor, or that of a
-// host with a running node. It exits once no context and no thread of Paxtor is left.
+// A host of plug-ins: own|all|shared|beside|twin QUORUM FOLDER. Twice, it loads this assembly into a collectible
+// context, runs Plugin and unloads it. The context has its own Paxtor, Microsoft.Extensions too, the host's Paxtor,
+// that of a host with a running node, or its own in such a host. It exits once no context or thread of Paxtor is left.
 internal static class PluginWorker
 {
     public static async Task RunAsync(string[] args)
@@ -21,10 +21,9 @@ internal static class PluginWorker
             Sample = static (ref _) => ActivitySamplingResult.AllData,
         };
         ActivitySource.AddActivityListener(spans);
-        PaxtorNode? beside =
-            args[0] == "beside"
-                ? await PaxtorNode.StartAsync(new() { Quorum = { "single" }, Durability = DurabilityMode.Memory })
-                : null;
+        PaxtorNode? beside = args[0] is "beside" or "twin"
+            ? await PaxtorNode.StartAsync(new() { Quorum = { "single" }, Durability = DurabilityMode.Memory })
+            : null;
         WeakReference[] contexts = [Run(args), Run(args)];
         Console.WriteLine("DISPOSED");
         await Tests.Wait.UntilAsync(() =>
@@ -73,7 +72,7 @@ internal static class PluginWorker
         protected override Assembly? Load(AssemblyName assemblyName) =>
             (layout, assemblyName.Name!.Split('.'))
                 is
-                    ("own" or "all", ["Paxtor", ..])
+                    ("own" or "all" or "twin", ["Paxtor", ..])
                     or
                     ("all", ["Microsoft", "Extensions", ..])
                 ? LoadFromAssemblyPath(Default.LoadFromAssemblyName(assemblyName).Location)
