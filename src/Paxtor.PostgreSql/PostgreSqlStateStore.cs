@@ -45,7 +45,7 @@ public sealed class PostgreSqlStateStore : IStateStore, IDisposable
     {
         ArgumentNullException.ThrowIfNull(dataSource);
         this.dataSource = dataSource;
-        EnsureCreatedFilter.Install();
+        EnsureCreatedFilter.Shared.Install();
     }
 
     /// <summary>Creates a store that opens its own connections.</summary>

@@ -122,10 +122,13 @@ public static class PaxtorPostgreSqlHostApplicationBuilderExtensions
         where TBuilder : IHostApplicationBuilder
     {
         ArgumentNullException.ThrowIfNull(builder);
-        EnsureCreatedFilter.Install();
+        EnsureCreatedFilter.Shared.Hold();
         new NodeNeed(nameof(UsePaxtorPostgreSql), Cluster: null).AddTo(builder.Services);
         builder.Services.AddSingleton<IConfigureOptions<PaxtorOptions>>(services =>
         {
+            // In other environments, tests and developers recreate the database at any time.
+            if (builder.Environment.IsProduction() && services.GetService<IHostApplicationLifetime>() is { } lifetime)
+                lifetime.ApplicationStarted.Register(EnsureCreatedFilter.Shared.Release);
             Call call = read(services);
             string[] nodes = NodesOf(services);
             // Otherwise the node that was meant would, in Development, be a cluster by itself.

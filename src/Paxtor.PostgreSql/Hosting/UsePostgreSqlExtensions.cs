@@ -62,7 +62,7 @@ public static class UsePostgreSqlExtensions
 
     internal static PaxtorOptions Use(this PaxtorOptions options, EngineSources sources)
     {
-        EnsureCreatedFilter.Install();
+        EnsureCreatedFilter.Shared.Install();
         EngineSetting.Select(options, new PostgreSqlEngine(sources, () => options.IsDevelopment == true));
         return options;
     }
