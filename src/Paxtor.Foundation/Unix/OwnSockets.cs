@@ -1,47 +1,99 @@
 using System.Buffers.Binary;
 using System.Globalization;
+using System.Net;
 using System.Runtime.InteropServices;
+using System.Text;
 
 namespace Paxtor.Foundation.Unix;
 
 /// <summary>The sockets of this process, whichever library has opened them.</summary>
+/// <remarks>A peer is named by <see cref="NameOf"/>, or by the path to which its Unix socket is bound.</remarks>
 internal static partial class OwnSockets
 {
     private const int SocketLevel = 1;
     private const int PeerName = 28; // SO_PEERNAME. Unlike getpeername, it also answers while the socket connects.
     private const int BothDirections = 2;
+    private const int UnixFamily = 1;
+    private const int IPv4Family = 2;
+    private const int IPv6Family = 10;
 
     public static bool AreListed => OperatingSystem.IsLinux() && Directory.Exists("/proc/self/fd");
 
-    /// <summary>Ends the connections to some ports as a failing network would. Their descriptors stay open.</summary>
+    /// <summary>Names an IP peer. A dual-mode socket reaches the same IPv4 peer by a mapped address.</summary>
+    public static string NameOf(IPAddress address, int port) =>
+        new IPEndPoint(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address, port).ToString();
+
+    /// <summary>Ends the connections to some peers as a failing network would. Their descriptors stay open.</summary>
     /// <returns>The number of connections.</returns>
     /// <exception cref="IOException">The descriptors cannot be listed.</exception>
-    public static int ShutDown(int[] ports) => To(ports).Count(static socket => End(socket, BothDirections) == 0);
-
-    public static IEnumerable<int> To(int[] ports) =>
-        Directory
-            .GetFileSystemEntries("/proc/self/fd")
-            .Select(static path => int.Parse(Path.GetFileName(path), CultureInfo.InvariantCulture))
-            .Where(socket => PeerPort(socket) is { } port && ports.Contains(port));
-
-    private static int? PeerPort(int socket)
+    public static int ShutDown(string[] peers)
     {
-        Span<byte> address = stackalloc byte[4]; // the family, where IPv4 is 2 and IPv6 is 10, and the port
-        int length = address.Length;
-        bool hasPeer = GetOption(socket, SocketLevel, PeerName, address, ref length) == 0;
-        return hasPeer && BitConverter.ToUInt16(address) is 2 or 10
-            ? BinaryPrimitives.ReadUInt16BigEndian(address[2..])
-            : PortInPath(socket);
+        int count = 0;
+        foreach (int socket in To(peers))
+        {
+            int result = End(socket, BothDirections);
+            if (result == 0)
+                count++;
+        }
+
+        return count;
     }
 
-    /// <summary>The Unix socket of PostgreSQL, or of a proxy for it, has the port in its name.</summary>
-    private static int? PortInPath(int socket)
+    public static IEnumerable<int> To(string[] peers)
     {
-        Span<byte> address = stackalloc byte[128];
-        int length = address.Length;
-        ReadOnlySpan<byte> path = GetPeer(socket, address, ref length) == 0 ? address[..length].TrimEnd((byte)0) : [];
-        int at = path.LastIndexOf(".s.PGSQL."u8);
-        return at > 0 && int.TryParse(path[(at + 9)..], CultureInfo.InvariantCulture, out int port) ? port : null;
+        if (peers.Length == 0)
+            return [];
+        return Directory
+            .GetFileSystemEntries("/proc/self/fd")
+            .Select(static path => int.Parse(Path.GetFileName(path), CultureInfo.InvariantCulture))
+            .Where(socket => PeerOf(socket) is { } peer && peers.Contains(peer, StringComparer.Ordinal));
+    }
+
+    private static string? PeerOf(int socket)
+    {
+        Span<byte> family = stackalloc byte[2];
+        if (!TryReadPeer(socket, family))
+            return null;
+        return BitConverter.ToUInt16(family) switch
+        {
+            IPv4Family => IPv4PeerOf(socket),
+            IPv6Family => IPv6PeerOf(socket),
+            UnixFamily => PathOf(socket),
+            _ => null,
+        };
+    }
+
+    private static string? IPv4PeerOf(int socket)
+    {
+        Span<byte> peer = stackalloc byte[16]; // sockaddr_in
+        if (!TryReadPeer(socket, peer))
+            return null;
+        return NameOf(new IPAddress(peer[4..8]), BinaryPrimitives.ReadUInt16BigEndian(peer[2..]));
+    }
+
+    private static string? IPv6PeerOf(int socket)
+    {
+        Span<byte> peer = stackalloc byte[28]; // sockaddr_in6
+        if (!TryReadPeer(socket, peer))
+            return null;
+        IPAddress address = new(peer[8..24], scopeid: BitConverter.ToUInt32(peer[24..]));
+        return NameOf(address, BinaryPrimitives.ReadUInt16BigEndian(peer[2..]));
+    }
+
+    /// <summary>An abstract name begins with a null character.</summary>
+    private static string? PathOf(int socket)
+    {
+        Span<byte> peer = stackalloc byte[128]; // sockaddr_un
+        int length = peer.Length;
+        int result = GetPeer(socket, peer, ref length);
+        return result == 0 ? Encoding.UTF8.GetString(peer[2..length]).TrimEnd('\0') : null;
+    }
+
+    /// <summary>Reads the start of the peer's address. Linux refuses a buffer that is longer than that.</summary>
+    private static bool TryReadPeer(int socket, Span<byte> start)
+    {
+        int length = start.Length;
+        return GetOption(socket, SocketLevel, PeerName, start, ref length) == 0;
     }
 
     [LibraryImport("libc", EntryPoint = "getpeername")]

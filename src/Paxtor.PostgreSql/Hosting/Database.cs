@@ -37,9 +37,6 @@ internal sealed class Database
     public IReadOnlyList<string> Hosts =>
         [.. servers.Select(static s => s.Host).Where(static h => !ConnectionText.IsSocket(h))];
 
-    public int[] Ports =>
-        [.. servers.Select(static s => int.TryParse(s.Port, CultureInfo.InvariantCulture, out int p) ? p : 0)];
-
     /// <summary>The hosts with their ports, for messages.</summary>
     public string Server => SettingText.Show(string.Join(',', Servers()));
 

@@ -18,6 +18,8 @@ internal sealed class PostgreSqlEngine(EngineSources sources, Func<bool> isDevel
 
     internal override bool IsExclusive => true;
 
+    internal override bool SharesServers => true;
+
     internal override bool ReusesKeys => false;
 
     internal override string ServersSetting => "the connection string";
@@ -51,7 +53,7 @@ internal sealed class PostgreSqlEngine(EngineSources sources, Func<bool> isDevel
         );
     }
 
-    internal override int[] ReadSharedPorts() => sources.Read().Database.Ports;
+    internal override string[] ReadSilentPeers(ICoordinationStore store) => ((PostgreSqlStore)store).SilentPeers;
 
     internal override IReadOnlyList<string> ReadHosts() => sources.Read().Database.Hosts;
 }

@@ -8,9 +8,9 @@ namespace Paxtor.PostgreSql;
 /// PgBouncer in transaction mode passes no notifications, so waiters then detect a release by polling, within
 /// 100 ms.</para>
 /// <para>If the server has no free connection for 10 s, the node fails its lock requests with
-/// <see cref="AccessDeniedException"/>, so that their callers return theirs. With a connection string, it calls
-/// <c>NpgsqlConnection.ClearAllPools</c> after 5 s, and fails the requests only on Linux, if its process still has
-/// connections to that port.</para>
+/// <see cref="AccessDeniedException"/>, so that their callers return theirs. With a connection string, it does
+/// so only on Linux, if its process has connections to that server. Idle ones count until Npgsql closes them, after
+/// <c>Connection Idle Lifetime</c>.</para>
 /// <para>Nodes vacuum the tables every 20,000 changes if their user owns them. At startup they update the routines of
 /// an earlier release if it owns those; otherwise they warn until an administrator runs the setup script again.</para>
 /// <para>A node overrides the isolation level, and raises <c>synchronous_commit</c> to <c>on</c>, for its own

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.Logging;
 using Npgsql;
@@ -19,6 +20,7 @@ internal sealed class Connector(EngineSettings settings, TimeProvider time, ILog
 
     private readonly NpgsqlDataSource[] hosts = [.. settings.Hosts.Select(static create => create())];
     private readonly ApplicationPool? pool = settings.Login is { } login ? new(login, log) : null;
+    private readonly ConcurrentDictionary<(string Host, int Port), ServerContact> contacts = new();
     private volatile int primary;
     private long fullSince;
 
@@ -26,6 +28,9 @@ internal sealed class Connector(EngineSettings settings, TimeProvider time, ILog
     public bool HasConnection { get; set; }
 
     public int PoolSeconds => pool?.WaitSeconds ?? 0;
+
+    /// <summary>The names for <see cref="OwnSockets"/> of the servers that leave the node without an answer.</summary>
+    public string[] SilentPeers => [.. contacts.Values.Where(static c => c.IsSilent).SelectMany(static c => c.Peers)];
 
     public static Task<T> OnThreadAsync<T>(Func<T> blocking) =>
         Task.Factory.StartNew(blocking, default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
@@ -46,19 +51,15 @@ internal sealed class Connector(EngineSettings settings, TimeProvider time, ILog
         bool isFull = false;
         try
         {
-            return pool?.Avoid(OpenOwn) ?? OpenOwn();
+            NpgsqlConnection connection = pool?.Avoid(OpenOwn) ?? OpenOwn();
+            _ = ContactOf(connection).LocateAsync();
+            return connection;
         }
         // A denial fails the callers that wait for a session, so that they return their connections.
         catch (NpgsqlException e) when (ApplicationPool.IsFull(e))
         {
             isFull = !HasConnection;
             TimeSpan shutOut = isFull ? time.GetElapsedTime(since) : default;
-            if (pool is null && shutOut >= DeadlockTime / 2 && (!OwnSockets.AreListed || HasOtherConnections()))
-            {
-                NpgsqlConnection.ClearAllPools();
-                since = OwnSockets.AreListed ? since : 0; // Otherwise every further attempt would clear them.
-            }
-
             if (shutOut < DeadlockTime || (pool is null && !HasOtherConnections()))
                 throw;
             throw new PaxtorConfigurationException(
@@ -72,13 +73,26 @@ internal sealed class Connector(EngineSettings settings, TimeProvider time, ILog
         }
     }
 
+    /// <summary>Returns the server of an open connection.</summary>
+    public ServerContact ContactOf(NpgsqlConnection connection) => ContactOf(connection.Host!, connection.Port);
+
+    /// <summary>Called while the node has a session. It no longer asks a former primary, which may be back.</summary>
+    public void ForgetSilence()
+    {
+        foreach (ServerContact contact in contacts.Values)
+            contact.EndWait();
+    }
+
     public void Dispose() => Array.ForEach(hosts, static host => host.Dispose());
+
+    private ServerContact ContactOf(string host, int port) =>
+        contacts.GetOrAdd((host, port), key => new ServerContact(key.Host, key.Port, time, log));
 
     /// <summary>Whether this process has more than the node's attempts.</summary>
     private bool HasOtherConnections()
     {
-        int[] ports = [.. hosts.Select(static host => new NpgsqlConnectionStringBuilder(host.ConnectionString).Port)];
-        return OwnSockets.AreListed && OwnSockets.To(ports).Count() > 2 * hosts.Length;
+        string[] peers = [.. contacts.Values.SelectMany(static contact => contact.Peers)];
+        return OwnSockets.AreListed && OwnSockets.To(peers).Count() > 2 * hosts.Length;
     }
 
     /// <summary>Begins with the last primary. While one host is silent, the others are asked again and again.</summary>
@@ -123,15 +137,26 @@ internal sealed class Connector(EngineSettings settings, TimeProvider time, ILog
 
     private NpgsqlConnection? OpenIfPrimary(NpgsqlDataSource host)
     {
+        NpgsqlConnectionStringBuilder keywords = new(host.ConnectionString);
+        ServerContact contact = ContactOf(keywords.Host!, keywords.Port);
         NpgsqlConnection connection = host.CreateConnection();
         bool isPrimary = false;
         try
         {
             settings.Login?.CopyTlsCallbacks(connection);
+            contact.BeginWait();
             connection.Open();
+            contact.EndWait();
             isPrimary =
                 hosts.Length == 1 || connection.Run(settings.CommandSeconds, "SELECT pg_is_in_recovery()") is false;
             return isPrimary ? connection : null;
+        }
+        catch (Exception e) when (ServerContact.IsAnswer(e))
+        {
+            contact.EndWait();
+            if (ApplicationPool.IsFull(e))
+                _ = contact.LocateAsync();
+            throw;
         }
         finally
         {

@@ -169,6 +169,7 @@ internal sealed class Lane : IDisposable
         private NpgsqlConnection? spare;
         private volatile bool ends;
         private Link? link;
+        private ServerContact contact = null!;
         private string? endpoint;
         private Failure? failure;
 
@@ -209,23 +210,34 @@ internal sealed class Lane : IDisposable
 
         private void Call()
         {
-            link ??= new Link(lane.settings, spare ?? lane.connector.Open(), lane.log);
+            if (link is null)
+            {
+                NpgsqlConnection connection = spare ?? lane.connector.Open();
+                contact = lane.connector.ContactOf(connection);
+                link = new Link(lane.settings, connection, lane.log);
+            }
+
             long begun = lane.loop.Time.GetTimestamp();
             while (true)
             {
                 try
                 {
+                    contact.BeginWait();
                     call!(link, known);
+                    contact.EndWait();
                     endpoint ??= link.Endpoint;
                     return;
                 }
                 catch (PostgresException e)
-                    when (e is { SqlState: PostgresErrorCodes.LockNotAvailable, InvariantSeverity: "ERROR" }
-                        && !ends
-                        && lane.loop.Time.GetElapsedTime(begun) < lane.loop.StallAllowance
-                    )
                 {
-                    // It was rolled back. The stored routines fix the lock timeout, so only a repetition lengthens it.
+                    contact.EndWait();
+                    // The stored routines fix the lock timeout, so only a repetition lengthens it.
+                    bool repeats =
+                        e is { SqlState: PostgresErrorCodes.LockNotAvailable, InvariantSeverity: "ERROR" }
+                        && !ends
+                        && lane.loop.Time.GetElapsedTime(begun) < lane.loop.StallAllowance;
+                    if (!repeats)
+                        throw;
                 }
             }
         }

@@ -100,6 +100,9 @@ internal sealed partial class PostgreSqlStore : ICoordinationStore, IStoreStatus
     /// <summary>What the connections have found out, for commands.</summary>
     public StoreCondition Condition => new(health.HasPolled && Commits, pulseLane.Outage, expiry.Overdue);
 
+    /// <inheritdoc cref="Connector.SilentPeers"/>
+    public string[] SilentPeers => connector.SilentPeers;
+
     /// <summary>Whether a connection is open.</summary>
     internal bool Commits => batchLane.IsConnected || pulseLane.IsConnected;
 
@@ -134,6 +137,8 @@ internal sealed partial class PostgreSqlStore : ICoordinationStore, IStoreStatus
         long outcome = await SendAsync(new LeaseRequest(Loop, lease, seconds) { SparesPause = sparesPause })
             .ConfigureAwait(false);
         hadLease |= outcome < 2;
+        if (outcome == 1)
+            connector.ForgetSilence();
         return outcome switch
         {
             0 => throw new LeaseExistsException(lease),
@@ -153,7 +158,11 @@ internal sealed partial class PostgreSqlStore : ICoordinationStore, IStoreStatus
         if (isStuck)
             throw new NoQuorumException("This node cannot write to PostgreSQL.");
         int seconds = await pulse.RenewAsync(lease).ConfigureAwait(false);
-        return seconds > 0 ? renewedFor = TimeSpan.FromSeconds(seconds) : throw new LeaseNotFoundException(lease);
+        if (seconds <= 0)
+            throw new LeaseNotFoundException(lease);
+        connector.ForgetSilence();
+        renewedFor = TimeSpan.FromSeconds(seconds);
+        return renewedFor;
     }
 
     /// <inheritdoc/>

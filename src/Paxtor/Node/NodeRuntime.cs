@@ -209,8 +209,8 @@ internal sealed partial class NodeRuntime
         );
         Shutdown.Add(StopPhase.Abort, () => Processes.Abort());
         Shutdown.Add(StopPhase.Loop, () => Services.Close(inOrder: false));
-        if (Engine.ReadSharedPorts() is { } ports && OwnSockets.AreListed)
-            Services.Sessions.Interrupt = () => OwnSockets.ShutDown(ports);
+        if (Engine.SharesServers && OwnSockets.AreListed)
+            Services.Sessions.Interrupt = () => OwnSockets.ShutDown(Engine.ReadSilentPeers(Store));
     }
 
     private void StartWitness()

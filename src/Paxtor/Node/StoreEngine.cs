@@ -59,8 +59,11 @@ public abstract class StoreEngine
     /// </summary>
     internal virtual IReadOnlyList<string>? ReadHosts() => null;
 
-    /// <summary>Returns the ports of the servers if owners are likely to use them too, and otherwise null.</summary>
-    internal virtual int[]? ReadSharedPorts() => null;
+    /// <summary>Whether owners are likely to use the engine's servers too.</summary>
+    internal virtual bool SharesServers => false;
+
+    /// <summary>Returns the shared servers that do not answer the store, as <c>OwnSockets</c> names them.</summary>
+    internal virtual string[] ReadSilentPeers(ICoordinationStore store) => [];
 
     /// <summary>Whether selecting another engine too is an error. Otherwise the later choice counts.</summary>
     internal virtual bool IsExclusive => false;

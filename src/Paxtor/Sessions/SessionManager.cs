@@ -103,8 +103,8 @@ internal sealed class SessionManager
     public Action<Session>? OnRevoked { get; set; }
 
     /// <summary>
-    /// Breaks the connections on which owners may wait, and counts them. Called repeatedly at the end of the grace,
-    /// when the alternative is to terminate the process. No bearable grace would do instead: on a silent server, Npgsql
+    /// Breaks the connections to the store's silent servers, and counts them. Called repeatedly at the end of the
+    /// grace, unless the node has a new session. No bearable grace would do instead: on a silent server, Npgsql
     /// honours a token only after its command timeout and two attempts to connect, 60 s in all.
     /// </summary>
     public Func<int>? Interrupt { get; set; }
@@ -328,7 +328,9 @@ internal sealed class SessionManager
             long notice = Math.Min(session.GraceTicks / 2, loop.Time.ToTimestamp(InterruptTime));
             try
             {
-                if (notice > 0 && now >= session.GraceEnd - notice && Interrupt?.Invoke() is > 0 and int count)
+                bool isDue = notice > 0 && now >= session.GraceEnd - notice && Valid is null;
+                int count = isDue && Interrupt is not null ? Interrupt() : 0;
+                if (count > 0)
                     SessionLogMessages.Interrupted(log, straggler, count);
             }
             catch (IOException e)

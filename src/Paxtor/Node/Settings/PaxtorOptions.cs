@@ -288,7 +288,7 @@ public sealed class PaxtorOptions
     /// TTL of at least 10 s, and otherwise 0. The value is rounded up to whole seconds and extends the lease, so a
     /// takeover after a machine failure takes that much longer.</para>
     /// <para>If an owner is still running 1.5 s before the grace expires, a node on PostgreSQL and Linux closes all
-    /// connections of its process to the database's port, so that blocked commands fail.</para>
+    /// connections of its process to its server while that is silent, so that commands fail.</para>
     /// </remarks>
     public TimeSpan? SessionGrace { get; set; }
 

@@ -118,7 +118,7 @@ internal static class TimingSetting
         bool isNeeded =
             OnLostSetting.MayTerminate(options)
             && options.SessionTimeToLive >= DefaultGrace
-            && options.Engine?.ReadSharedPorts() is not null;
+            && options.Engine is { SharesServers: true };
         TimeSpan grace = options.SessionGrace ?? (isNeeded ? DefaultGrace : TimeSpan.Zero);
         Require(grace.TotalMinutes is >= 0 and <= 10, "SessionGrace", grace, "it must be between zero and ten minutes");
         int room = (int)(LargestTimeToLive - options.SessionTimeToLive - options.SessionCrashDelay).TotalSeconds;

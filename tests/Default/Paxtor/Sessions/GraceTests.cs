@@ -47,6 +47,15 @@ public sealed class GraceTests
     }
 
     [Fact]
+    public void StuckOwner_IsNotInterrupted_OnceTheNodeHasANewSession()
+    {
+        CutOff();
+        world.A.Store.Connect();
+        world.Until(() => world.A.FailFasts.Count > 0, seconds: 11);
+        Assert.Equal(0, interruptions);
+    }
+
+    [Fact]
     public void InterruptionThatFails_IsRepeated()
     {
         world.A.Sessions.Interrupt = () => ++interruptions > 1 ? 1 : throw new IOException("Too many open files");

@@ -161,7 +161,7 @@ public sealed class DataSourceTests(DataSourceTests.Secured secured) : IClassFix
     }
 
     [Fact]
-    public async Task FullServer_IsWaitedFor_UnlessBusyConnectionsOfThisProcessShutTheNodeOut()
+    public async Task FullServer_IsWaitedFor_UnlessConnectionsOfThisProcessShutTheNodeOut()
     {
         Account account = await Account.CreateAsync(server);
         await account.AlterAsync("CONNECTION LIMIT 0");
@@ -181,18 +181,17 @@ public sealed class DataSourceTests(DataSourceTests.Secured secured) : IClassFix
         connector.HasConnection = false;
         Assert.Throws<PaxtorConfigurationException>(connector.Open);
 
-        Array.ForEach(requests, static r => r.Close());
-        await Task.WhenAll(requests.Select(static r => r.OpenAsync()));
+        // The idle connections stay in the application's pool.
         Array.ForEach(requests, static r => r.Dispose());
+        Assert.Throws<PaxtorConfigurationException>(connector.Open);
+        Assert.Equal(PoolSize, OwnSockets.To([$"127.0.0.1:{link.Port}"]).Count());
+        NpgsqlConnection.ClearPool(requests[0]);
         Assert.Throws<PostgresException>(connector.Open);
 
-        // Idle connections are closed before requests would fail, so that another attempt can take their place.
-        requests = [.. requests.Select(_ => new NpgsqlConnection(link.ConnectionString))];
+        using FaultyLink other = new(server.Port, new IPEndPoint(IPAddress.Parse("127.0.0.2"), link.Port));
+        requests = [.. requests.Select(_ => new NpgsqlConnection($"{link.ConnectionString};Host=127.0.0.2"))];
         await Task.WhenAll(requests.Select(static r => r.OpenAsync()));
-        await requests[0].CloseAsync();
-        using Connector early = new(settings, new RacingClock(6), NullLogger.Instance);
-        Assert.Throws<PostgresException>(early.Open);
-        Assert.Equal(PoolSize - 1, OwnSockets.To([link.Port]).Count());
+        Assert.Throws<PostgresException>(connector.Open);
         Array.ForEach(requests, static r => r.Dispose());
     }
 

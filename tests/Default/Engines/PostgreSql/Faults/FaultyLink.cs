@@ -15,10 +15,12 @@ internal sealed class FaultyLink : IDisposable
     private volatile int target;
 
     /// <param name="target">The port of the server.</param>
-    public FaultyLink(int target)
+    /// <param name="address">Where to listen, if not at a free port of 127.0.0.1.</param>
+    public FaultyLink(int target, IPEndPoint? address = null)
     {
         this.target = target;
-        listener = new TcpListener(IPAddress.Loopback, Port);
+        Port = address?.Port ?? OwnPorts.Take();
+        listener = new TcpListener(address?.Address ?? IPAddress.Loopback, Port);
         listener.Start();
         _ = AcceptAsync();
     }
@@ -30,7 +32,7 @@ internal sealed class FaultyLink : IDisposable
         Swallow,
     }
 
-    public int Port { get; } = OwnPorts.Take();
+    public int Port { get; }
 
     public string ConnectionString => PostgreSqlServer.ConnectionStringOf(Port);
 

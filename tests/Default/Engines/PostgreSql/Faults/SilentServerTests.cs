@@ -1,31 +1,125 @@
 using System.Net;
+using System.Net.NetworkInformation;
 using System.Net.Sockets;
+using Microsoft.Extensions.Logging.Abstractions;
+using Npgsql;
 using Paxtor.Foundation.Unix;
+using Paxtor.PostgreSql.Tests.Nodes;
 using Paxtor.Tests.PostgreSql;
 
 namespace Paxtor.PostgreSql.Tests.Faults;
 
 public sealed class SilentServerTests
 {
+    private const string Closed = "connections of this process to the database";
+
+    private static readonly LockOptions FailFast = new() { OnLost = OnLost.FailFast };
+
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void Interruption_EndsOnlyConnectionsToThePort(bool isUnix)
+    [InlineData("127.0.0.1", "127.0.0.1")]
+    [InlineData("127.0.0.1", "::ffff:127.0.0.1")]
+    [InlineData("localhost", "127.0.0.1")]
+    [InlineData("::1", "::1")]
+    public async Task Interruption_EndsOnlyConnectionsToTheAddressAndPort(string host, string dialed)
+    {
+        IPAddress address = IPAddress.Parse(dialed);
+        Assert.SkipWhen(address.AddressFamily == AddressFamily.InterNetworkV6 && !HasIPv6(), "IPv6 is turned off.");
+        int port = OwnPorts.Take();
+        using Pair own = new(new IPEndPoint(address, port));
+        using Pair otherAddress = new(new IPEndPoint(IPAddress.Parse("127.0.0.2"), port));
+        using Pair otherPort = new(new IPEndPoint(address, OwnPorts.Take()));
+
+        Assert.Equal(1, await InterruptAsync(host, port));
+        Assert.Equal(0, own.Client.Receive(new byte[1]));
+    }
+
+    [Theory]
+    [InlineData("", "")]
+    [InlineData("@", "\0")]
+    public async Task Interruption_EndsOnlyConnectionsToTheSocketPath(string hostPrefix, string pathPrefix)
     {
         using TempFolder folder = new();
-        int port = OwnPorts.Take();
-        EndPoint address = isUnix
-            ? new UnixDomainSocketEndPoint(folder[$".s.PGSQL.{port}"])
-            : new IPEndPoint(IPAddress.Loopback, port);
-        using Socket listener = new(address.AddressFamily, SocketType.Stream, default);
-        using Socket client = new(address.AddressFamily, SocketType.Stream, default);
-        listener.Bind(address);
-        listener.Listen();
-        client.Connect(address);
+        using TempFolder otherFolder = new();
+        using Pair own = new(new UnixDomainSocketEndPoint(pathPrefix + folder[".s.PGSQL.5432"]));
+        using Pair other = new(new UnixDomainSocketEndPoint(pathPrefix + otherFolder[".s.PGSQL.5432"]));
 
-        Assert.Equal(0, OwnSockets.ShutDown([OwnPorts.Take()]));
-        Assert.Equal(1, OwnSockets.ShutDown([port]));
-        Assert.Equal(0, client.Receive(new byte[1]));
+        Assert.Equal(1, await InterruptAsync($"{hostPrefix}{folder.Path}/", 5432));
+        Assert.Equal(0, own.Client.Receive(new byte[1]));
+    }
+
+    [Fact]
+    public void Silence_CountsFromTheFirstUnansweredRequest_AndEndsWithAnAnswer()
+    {
+        ManualTime time = new();
+        ServerContact contact = new("db", 5432, time, NullLogger.Instance);
+        time.Advance(TimeSpan.FromHours(1));
+        contact.BeginWait();
+        time.Advance(TimeSpan.FromSeconds(1));
+        Assert.False(contact.IsSilent);
+        contact.BeginWait();
+        time.Advance(TimeSpan.FromSeconds(1));
+        Assert.True(contact.IsSilent);
+        contact.EndWait();
+        time.Advance(TimeSpan.FromHours(1));
+        Assert.False(contact.IsSilent);
+    }
+
+    [Theory]
+    [Trait("Run", "Full")]
+    [InlineData("127.0.0.1")]
+    [InlineData("localhost")]
+    [InlineData("127.0.0.3,127.0.0.1")]
+    public async Task AnotherServerWithTheSamePort_KeepsItsConnections(string hosts)
+    {
+        using PostgreSqlServer server = new();
+        using FaultyLink own = new(server.Port);
+        using FaultyLink other = new(server.Port, new IPEndPoint(IPAddress.Parse("127.0.0.2"), own.Port));
+        await using NpgsqlConnection toOwn = await OpenAsync(own.ConnectionString);
+        await using NpgsqlConnection toOther = await OpenAsync($"{own.ConnectionString};Host=127.0.0.2");
+        await using EngineNodes nodes = new();
+        PaxtorNode node = await nodes.StartAsync("a", $"{own.ConnectionString};Host={hosts}", ShortenSession);
+        LockHandle held = (await node.Locks.LockAsync("k", FailFast)).Handle!;
+
+        own.Swallow();
+        await Assert.ThrowsAsync<NpgsqlException>(() => QueryAsync(toOwn));
+        await nodes.LogOf(node).UntilAsync(Closed);
+        await QueryAsync(toOther);
+        Assert.False(held.IsHeld);
+    }
+
+    [Theory]
+    [Trait("Run", "Full")]
+    [InlineData("resumes")]
+    [InlineData("refuses the node")]
+    public async Task ServerThatAnswers_KeepsItsConnections_AlthoughAnOwnerDoesNotStop(string fault)
+    {
+        using PostgreSqlServer server = new();
+        await server.ExecuteAsync("CREATE ROLE node LOGIN SUPERUSER");
+        await using NpgsqlConnection request = await OpenAsync(server.ConnectionString);
+        await using EngineNodes nodes = new();
+        TaskCompletionSource terminated = new();
+        PaxtorNode node = await nodes.StartAsync("a", $"{server.ConnectionString};Username=node", options =>
+        {
+            ShortenSession(options);
+            options.SessionGrace = TimeSpan.FromSeconds(8);
+            options.OnFatal = _ => terminated.TrySetResult();
+        });
+        LockHandle held = (await node.Locks.LockAsync("k", FailFast)).Handle!;
+
+        if (fault == "resumes")
+        {
+            using (server.Pause())
+                await Wait.UntilAsync(() => held.Lost.IsCancellationRequested);
+        }
+        else
+        {
+            await server.ExecuteAsync("ALTER ROLE node NOLOGIN");
+            await server.ExecuteAsync("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'node'");
+        }
+
+        await terminated.Task.WaitAsync(Wait.Limit);
+        await QueryAsync(request);
+        Assert.False(nodes.LogOf(node).Has(Closed));
     }
 
     [Fact]
@@ -47,13 +141,72 @@ public sealed class SilentServerTests
         await ExpectAsync("started", 6);
         using (server.Pause())
             await ExpectAsync("stopped", 6);
-        await Wait.UntilAsync(() => app.HasSaid("connections of this process to the database"));
+        await Wait.UntilAsync(() => app.HasSaid(Closed));
         await app.LineAsync(static line => line == "started");
 
         async Task ExpectAsync(string line, int count)
         {
             for (int i = 0; i < count; i++)
                 Assert.Equal(line, await app.LineAsync());
+        }
+    }
+
+    private static bool HasIPv6() =>
+        NetworkInterface
+            .GetAllNetworkInterfaces()
+            .SelectMany(static network => network.GetIPProperties().UnicastAddresses)
+            .Any(static own => own.Address.Equals(IPAddress.IPv6Loopback));
+
+    private static async Task<int> InterruptAsync(string host, int port)
+    {
+        ServerContact contact = new(host, port, TimeProvider.System, NullLogger.Instance);
+        await contact.LocateAsync();
+        return OwnSockets.ShutDown(contact.Peers);
+    }
+
+    private static void ShortenSession(PaxtorOptions options)
+    {
+        options.SessionTimeToLive = TimeSpan.FromSeconds(20);
+        options.SessionMargin = TimeSpan.FromSeconds(10);
+        options.SessionRenewal = TimeSpan.FromSeconds(1);
+        options.SessionGrace = TimeSpan.FromSeconds(3);
+    }
+
+    private static async Task<NpgsqlConnection> OpenAsync(string connectionString)
+    {
+        NpgsqlConnection connection = new($"{connectionString};Pooling=false;Command Timeout=0");
+        await connection.OpenAsync();
+        return connection;
+    }
+
+    private static async Task QueryAsync(NpgsqlConnection connection)
+    {
+        await using NpgsqlCommand command = new("SELECT 1", connection);
+        await command.ExecuteScalarAsync().WaitAsync(Wait.Limit);
+    }
+
+    /// <summary>A listener and a client that is connected to it.</summary>
+    private sealed class Pair : IDisposable
+    {
+        private readonly Socket listener;
+
+        public Pair(EndPoint address)
+        {
+            listener = new Socket(address.AddressFamily, SocketType.Stream, default);
+            Client = new Socket(address.AddressFamily, SocketType.Stream, default);
+            if (address.AddressFamily == AddressFamily.InterNetworkV6)
+                listener.DualMode = Client.DualMode = true;
+            listener.Bind(address);
+            listener.Listen();
+            Client.Connect(address);
+        }
+
+        public Socket Client { get; }
+
+        public void Dispose()
+        {
+            Client.Dispose();
+            listener.Dispose();
         }
     }
 }
