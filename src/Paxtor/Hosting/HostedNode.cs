@@ -109,7 +109,7 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
 
     public ValueTask DisposeAsync()
     {
-        finishTimeOver.Cancel();
+        finishTimeOver.CancelAfter(TimeSpan.Zero);
         return Node.DisposeAsync();
     }
 

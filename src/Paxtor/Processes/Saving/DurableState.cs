@@ -21,7 +21,7 @@ namespace Paxtor;
 /// [Process("cart.v1")]
 /// public sealed class Cart(DurableState&lt;CartState&gt; state) : ICart
 /// {
-///     public async ValueTask&lt;int&gt; AddAsync(string item)
+///     public async ValueTask&lt;int&gt; AddAsync(string item, CancellationToken cancellationToken)
 ///     {
 ///         CartState next = new((state.Value?.Items ?? []).Add(item));
 ///         await state.SaveAsync(next);

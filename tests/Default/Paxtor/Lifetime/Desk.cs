@@ -15,8 +15,12 @@ internal sealed class Desk
     public Turn[] Turns => [.. turns];
 
     /// <summary>Work that returns, without an exception, when its token is cancelled.</summary>
-    public static async Task UntilCancelledAsync(CancellationToken token) =>
-        await Task.Delay(Timeout.Infinite, token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    public static Task UntilCancelledAsync(CancellationToken token)
+    {
+        TaskCompletionSource cancelled = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        token.Register(cancelled.SetResult);
+        return cancelled.Task;
+    }
 
     public void Finish() => done.TrySetResult();
 
