@@ -70,6 +70,14 @@ internal static partial class NameLogMessages
     public static partial void NotMarked(ILogger log, LockKey key, string reminder, string? reason);
 
     [LoggerMessage(
+        EventId = 644,
+        Level = LogLevel.Information,
+        Message = "The reminder '{Reminder}' of {Key} was cancelled, because its actor is moving or was lost. Unless a "
+            + "save has marked it as handled, the next activation gets it again."
+    )]
+    public static partial void ReminderInterrupted(ILogger log, LockKey key, string reminder);
+
+    [LoggerMessage(
         EventId = 640,
         Level = LogLevel.Error,
         Message = "The reminder '{Reminder}' of {Key} failed, so its actor exits. Unless a save has marked it as "

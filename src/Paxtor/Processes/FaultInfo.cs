@@ -26,7 +26,7 @@ public sealed record FaultInfo(string Type, string Message, string? StackTrace =
     public static FaultInfo Of(Exception exception)
     {
         ArgumentNullException.ThrowIfNull(exception);
-        return Of(exception, 0);
+        return Of(exception, withStacks: true);
     }
 
     // The members that the compiler makes for a record would recurse along Inner, which can have any depth.
@@ -89,14 +89,14 @@ public sealed record FaultInfo(string Type, string Message, string? StackTrace =
     /// </summary>
     internal FaultInfo WithoutStack() => this with { StackTrace = null, Inner = Inner?.WithoutStack() };
 
-    private static FaultInfo Of(Exception exception, int depth) =>
+    internal static FaultInfo Of(Exception exception, bool withStacks, int depth = 0) =>
         exception is CallFaultedException passed
             ? passed.Fault.Fitted()
             : new(
                 RemoteFaultException.TypeNameOf(exception),
                 Text(exception, static e => e.Message) ?? "",
-                Text(exception, static e => e.StackTrace),
-                exception.InnerException is { } inner && depth < MaxDepth ? Of(inner, depth + 1) : null
+                withStacks ? Text(exception, static e => e.StackTrace) : null,
+                exception.InnerException is { } inner && depth < MaxDepth ? Of(inner, withStacks, depth + 1) : null
             );
 
     // Code of the application runs here. A message may be longer than a frame can hold, and a property may throw. The

@@ -25,9 +25,9 @@ internal static partial class SessionLogMessages
     [LoggerMessage(
         115,
         LogLevel.Warning,
-        "{Resource} has not been released, so session {Lease} is not revoked. With OnLost.FailFast, this process is "
-            + "terminated if it is still running when the session expires. Dispose the handle, or let the handler "
-            + "return, before the node is disposed."
+        "{Resource} is still in use, so session {Lease} is not revoked, and a successor waits until this process exits "
+            + "or the session expires. Only with OnLost.FailFast does that expiry terminate the process. Dispose the "
+            + "handle, or let the job or handler return, before the node stops."
     )]
     public static partial void NotReleased(ILogger log, SessionResource resource, LeaseId lease);
 

@@ -21,8 +21,6 @@ internal sealed class SessionManager
     /// <summary>The same during a grace, which is long. Each check may look at all resources.</summary>
     private static readonly TimeSpan GracePause = TimeSpan.FromMilliseconds(50);
 
-    private static readonly TimeSpan InterruptTime = TimeSpan.FromSeconds(1.5);
-
     private readonly EventLoop loop;
     private readonly ICoordinationStore store;
     private readonly SessionOptions options;
@@ -103,8 +101,8 @@ internal sealed class SessionManager
     public Action<Session>? OnRevoked { get; set; }
 
     /// <summary>
-    /// Breaks the connections to the store's silent servers, and counts them. Called repeatedly at the end of the
-    /// grace, unless the node has a new session. No bearable grace would do instead: on a silent server, Npgsql
+    /// Breaks the connections to the store's silent servers, and counts them. Called repeatedly in the second half of
+    /// the grace, unless the node has a new session. No bearable grace would do instead: on a silent server, Npgsql
     /// honours a token only after its command timeout and two attempts to connect, 60 s in all.
     /// </summary>
     public Func<int>? Interrupt { get; set; }
@@ -325,7 +323,8 @@ internal sealed class SessionManager
                 watchdog.Keep(new StopDeadline(due, session.LostResources));
             }
 
-            long notice = Math.Min(session.GraceTicks / 2, loop.Time.ToTimestamp(InterruptTime));
+            // Each interrupted owner needs milliseconds to unwind, which adds up on a fraction of a core.
+            long notice = session.GraceTicks / 2;
             try
             {
                 bool isDue = notice > 0 && now >= session.GraceEnd - notice && Valid is null;

@@ -128,6 +128,12 @@ internal sealed class ActivationReminders(StatefulActivation activation, Activat
     private void OnFailed(Reminder reminder, Exception error)
     {
         thrown = new Failure(reminder, error is OperationCanceledException);
+        if (thrown.IsCancellation && (!activation.IsHeld || activation.MovesAtEnd))
+        {
+            NameLogMessages.ReminderInterrupted(Host.Log, Key, reminder.Name);
+            return;
+        }
+
         Host.Metrics.ReminderFailed();
         ReminderRecord failed = begun!;
         TimeSpan? next =

@@ -287,7 +287,7 @@ public sealed class PaxtorOptions
     /// <para>The default, null, means 10 s for a node on PostgreSQL that has <c>FailFast</c> actors or singletons and a
     /// TTL of at least 10 s, and otherwise 0. The value is rounded up to whole seconds and extends the lease, so a
     /// takeover after a machine failure takes that much longer.</para>
-    /// <para>If an owner is still running 1.5 s before the grace expires, a node on PostgreSQL and Linux closes all
+    /// <para>If an owner is still running after half of the grace, a node on PostgreSQL and Linux closes all
     /// connections of its process to its server while that is silent, so that commands fail.</para>
     /// </remarks>
     public TimeSpan? SessionGrace { get; set; }

@@ -31,21 +31,24 @@ internal sealed class ExceptionChain(IPayloadSerializer serializer, ILogger log,
     private const int EnoughBytes = 256 * 1024;
 
     /// <summary>Returns the bytes of an exception. Empty if there is none, or it cannot be sent.</summary>
-    public byte[] Write(Exception? exception)
+    public byte[] Write(Exception? exception) => Write(exception, withStacks: true);
+
+    /// <inheritdoc cref="Write(Exception)"/>
+    public byte[] Write(Exception? exception, bool withStacks)
     {
         if (exception is null)
             return [];
         ProtoWriter writer = new() { LimitBytes = MaxBytes };
         bool isWritten = Try(exception.GetType(), "exception", () =>
         {
-            Describe(exception, 0, new Spent()).Write(writer);
+            Describe(exception, 0, new Spent(), hasStacks && withStacks).Write(writer);
             writer.ThrowIfOverLimit();
         });
         return isWritten ? writer.Written.ToArray() : [];
     }
 
     /// <summary>Restores an exception. Returns null if the bytes are malformed.</summary>
-    /// <param name="bytes">The result of <see cref="Write"/>.</param>
+    /// <param name="bytes">The result of <see cref="Write(Exception)"/>.</param>
     /// <param name="near">The assembly of the contract, or null.</param>
     public Exception? Read(byte[] bytes, Assembly? near)
     {
@@ -56,7 +59,7 @@ internal sealed class ExceptionChain(IPayloadSerializer serializer, ILogger log,
 
     /// <summary>Returns the inner exception for an error reply, until <see cref="Open"/>. Also on the loop.</summary>
     /// <param name="fault">The exception without its values.</param>
-    /// <param name="bytes">The result of <see cref="Write"/>. Older nodes send none.</param>
+    /// <param name="bytes">The result of <see cref="Write(Exception)"/>. Older nodes send none.</param>
     /// <param name="near">The assembly of the contract, or null.</param>
     public RemoteFaultException Defer(FaultInfo fault, ReadOnlySpan<byte> bytes, Assembly? near)
     {
@@ -78,7 +81,7 @@ internal sealed class ExceptionChain(IPayloadSerializer serializer, ILogger log,
         return error;
     }
 
-    private SentException Describe(Exception exception, int depth, Spent spent)
+    private SentException Describe(Exception exception, int depth, Spent spent, bool withStacks)
     {
         Type type = exception.GetType();
         bool isStandIn = exception is RemoteFaultException;
@@ -90,9 +93,9 @@ internal sealed class ExceptionChain(IPayloadSerializer serializer, ILogger log,
             Type = RemoteFaultException.TypeNameOf(exception),
             Message = message,
             OwnMessage = own == message ? null : own ?? "",
-            Stack = hasStacks ? FaultInfo.Text(exception, static e => e.StackTrace) : null,
+            Stack = withStacks ? FaultInfo.Text(exception, static e => e.StackTrace) : null,
             HResult = exception.HResult,
-            Source = hasStacks ? FaultInfo.Text(exception, static e => e.Source) : null,
+            Source = withStacks ? FaultInfo.Text(exception, static e => e.Source) : null,
             HelpLink = FaultInfo.Text(exception, static e => e.HelpLink),
         };
         spent.Count++;
@@ -114,7 +117,7 @@ internal sealed class ExceptionChain(IPayloadSerializer serializer, ILogger log,
         {
             if (depth == SentException.MaxDepth || spent.Count == SentException.MaxCount || spent.Bytes > EnoughBytes)
                 break;
-            sent.Inner.Add(Describe(inner, depth + 1, spent));
+            sent.Inner.Add(Describe(inner, depth + 1, spent, withStacks));
         }
 
         return sent;

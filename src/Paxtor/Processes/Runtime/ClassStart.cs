@@ -117,7 +117,7 @@ internal sealed class ClassStart(ProcessSpec spec) : PendingReply<Pid>
             if (stage == Stage.Body)
                 cell.Fault(e);
             else
-                cell.FailStart(this, ExitReason.Error(cell.Runtime.FaultOf(e)), e);
+                cell.FailStart(this, ExitReason.Error(cell.Runtime.FaultOf(e, cell.DescribesStacks)), e);
             return true;
         }
     }

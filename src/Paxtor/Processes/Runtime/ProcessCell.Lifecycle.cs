@@ -129,8 +129,15 @@ internal sealed partial class ProcessCell
     /// <summary>Whether a shutdown should wait for it. Thread-safe.</summary>
     public bool DoesApplicationWork => kind.Declaration?.IsBuiltIn != true && MayRunCode;
 
+    /// <summary>
+    /// Whether its exceptions are described with stack traces. Each takes milliseconds, and after a loss the node's
+    /// other actors need that time to stop.
+    /// </summary>
+    public bool DescribesStacks => clusterName?.IsHeld != false;
+
     /// <summary>Ends the process with the error of a handler without a reply.</summary>
-    public void Fault(Exception error) => RequestExit(Paxtor.ExitReason.Error(runtime.FaultOf(error)), error);
+    public void Fault(Exception error) =>
+        RequestExit(Paxtor.ExitReason.Error(runtime.FaultOf(error, DescribesStacks)), error);
 
     /// <summary>Cancelled when the process must end.</summary>
     public override CancellationToken Stopping

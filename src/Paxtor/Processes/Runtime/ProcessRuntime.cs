@@ -234,8 +234,8 @@ internal sealed partial class ProcessRuntime
     }
 
     /// <summary>Converts an exception so that it can be sent to other nodes.</summary>
-    public FaultInfo FaultOf(Exception error) =>
-        Scheduler.IsDeterministic ? FaultInfo.Of(error).WithoutStack() : FaultInfo.Of(error);
+    public FaultInfo FaultOf(Exception error, bool withStacks = true) =>
+        Scheduler.IsDeterministic ? FaultInfo.Of(error).WithoutStack() : FaultInfo.Of(error, withStacks);
 
     /// <summary>Cancels a token that the application's code uses. Exceptions of its callbacks are logged.</summary>
     public void Cancel(TwoStepCancellation source)

@@ -160,6 +160,7 @@ public sealed class HostShutdownTests : IAsyncLifetime
         Assert.Equal(second.Node.Name, await second.Clerk("a").WhereAsync());
         if (handler == Handler.Reminder)
             Assert.Equal(second.Node.Name, (await desk.TurnAsync(2)).Node);
+        Assert.False(first.Log.Has("Error:"), first.Log.ToString());
     }
 
     [Fact]

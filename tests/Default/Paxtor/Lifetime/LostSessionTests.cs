@@ -160,6 +160,30 @@ public sealed class LostSessionTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData(Handler.Call, false)]
+    [InlineData(Handler.Call, true)]
+    [InlineData(Handler.OneWay, false)]
+    public async Task ExceptionOfALostActor_CostsNoStackTrace(Handler handler, bool isRemote)
+    {
+        using SlowException error = new();
+        error.Release();
+        desk.Work = async token =>
+        {
+            await Desk.UntilCancelledAsync(token);
+            throw error;
+        };
+        await using Instance host = await new Instance(voter, desk, static s => s.AddProcess<Clerk>()).StartAsync();
+        await using Instance remote = new(voter, desk, static s => s.AddProcessClient<IClerk>("clerk"));
+        await host.Clerk("a").WhereAsync();
+        Task call = (isRemote ? remote : host).Clerk("a").BeginAsync(handler);
+        await desk.TurnAsync(1);
+        Assert.False(await IsTerminatedByLossAsync(host));
+        await Wait.UntilAsync(() => host.Node.OnStoreAsync<bool>(_ => new(host.Node.NameService.Host.Count == 0)));
+        Assert.False(error.IsBeingCopied);
+        await call.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    [Theory]
     [InlineData("actor", null, "Production", true)]
     [InlineData("singleton", null, "Production", true)]
     [InlineData("actor", "Fence", "Production", false)]

@@ -59,11 +59,12 @@ internal readonly record struct ReplyAddress(Remoting Remoting, NodeLink Link, l
     /// <summary>Sends the exception of a handler.</summary>
     /// <param name="error">The exception.</param>
     /// <param name="pid">The process.</param>
-    public void Faulted(Exception error, Pid pid) =>
+    /// <param name="withStacks">See <see cref="ProcessCell.DescribesStacks"/>.</param>
+    public void Faulted(Exception error, Pid pid, bool withStacks = true) =>
         Send(
             error is CallInterruptedException interrupted && interrupted.Pid == pid
                 ? ReplyOf(interrupted)
-                : ReplyOf(Remoting.Runtime.FaultOf(error), error, pid)
+                : ReplyOf(Remoting.Runtime.FaultOf(error, withStacks), error, pid, withStacks)
         );
 
     public void NotFound(string message) => Send(ReplyOf(ReplyStatus.NotFound, message));
@@ -175,13 +176,13 @@ internal readonly record struct ReplyAddress(Remoting Remoting, NodeLink Link, l
             Number = error.Pid.Number,
         };
 
-    private ReplyFrame ReplyOf(FaultInfo fault, Exception? thrown, Pid pid) =>
+    private ReplyFrame ReplyOf(FaultInfo fault, Exception? thrown, Pid pid, bool withStacks = true) =>
         new()
         {
             Id = Id,
             Status = ReplyStatus.Faulted,
             Fault = fault,
-            Thrown = Remoting.Runtime.Exceptions.Write(thrown),
+            Thrown = Remoting.Runtime.Exceptions.Write(thrown, withStacks),
             Number = pid.Number,
         };
 }

@@ -204,7 +204,7 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>
         cell.EndHandler();
         Trace?.End(error);
         bool exits = cell.Kind.ExitsOn(error, cancelled);
-        End(cell).Faulted(error, cell.Pid);
+        End(cell).Faulted(error, cell.Pid, cell.DescribesStacks);
         if (exits)
             cell.Fault(error);
     }

@@ -216,7 +216,7 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
         TrySetException(
             error is CallInterruptedException interrupted && interrupted.Pid == cell.Pid
                 ? interrupted
-                : new CallFaultedException(FaultInfo.Of(error), cell.Pid, error)
+                : new CallFaultedException(FaultInfo.Of(error, cell.DescribesStacks), cell.Pid, error)
         );
         if (exits)
             cell.Fault(error);
