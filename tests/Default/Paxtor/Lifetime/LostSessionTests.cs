@@ -142,9 +142,8 @@ public sealed class LostSessionTests : IAsyncLifetime
     {
         using SlowException error = new();
         desk.Work = throwsAtOnce ? _ => throw error : ThrowLaterAsync;
-        await using Instance host = await new Instance(voter, desk, s =>
-            _ = interleaves ? s.AddProcess<InterleavedClerk>() : s.AddProcess<Clerk>()
-        ).StartAsync();
+        void Add(IServiceCollection s) => _ = interleaves ? s.AddProcess<InterleavedClerk>() : s.AddProcess<Clerk>();
+        await using Instance host = await new Instance(voter, desk, Add, Instance.ShortMargin).StartAsync();
         Task call = host.Clerk("a").BeginAsync(handler);
         await Wait.UntilAsync(() => error.IsBeingCopied);
         bool isTerminated = await IsTerminatedByLossAsync(host);
