@@ -47,6 +47,7 @@ services:
     image: shop
     pull_policy: never
     restart: unless-stopped
+    stop_grace_period: 40s # Running work has the host's 30 s.
     deploy:
       replicas: 3
     environment:

@@ -191,6 +191,7 @@ spec:
       labels:
         app: shop
     spec:
+      terminationGracePeriodSeconds: 40 # Running work has the host's 30 s.
       securityContext:
         runAsNonRoot: true
         runAsUser: 1654 # The user of Microsoft's images for .NET, most of which run as root by default.
@@ -209,6 +210,8 @@ spec:
               value: paxtor-0@paxtor-0.paxtor:4700,paxtor-1@paxtor-1.paxtor:4700,paxtor-2@paxtor-2.paxtor:4700
             - name: Paxtor__SecretFile
               value: /etc/paxtor/secret
+            - name: Paxtor__OnLost
+              value: Fence # An outage does not terminate the process.
             # Only if processes of one pod call those of another. The host name of such a pod resolves nowhere.
             - name: Paxtor__Listen
               value: "*:4702"

@@ -13,6 +13,7 @@ spec:
       labels:
         app: shop
     spec:
+      terminationGracePeriodSeconds: 40 # Running work has the host's 30 s.
       securityContext:
         runAsNonRoot: true
         runAsUser: 1654 # The user of Microsoft's images for .NET, most of which run as root by default.

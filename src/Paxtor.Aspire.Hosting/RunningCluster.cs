@@ -47,6 +47,7 @@ internal sealed class RunningCluster : IHealthCheck, IAsyncDisposable
                     Listen = ports.EndpointOf(i),
                     DataDirectory = directory.PathOf(i),
                     Secret = secret,
+                    IsDevelopment = true,
                     SurvivePauses = true,
                     // A voter owns no lock, so it needs no crash detection, and its failure need not end the AppHost.
                     SessionWitness = false,

@@ -28,6 +28,9 @@ internal sealed class PostgreSqlEngine(EngineSources sources, Func<bool> isDevel
 
     public override ICoordinationStore CreateStore(StoreEngineContext context)
     {
+        // A developer's tests recreate the database at any time, also without UsePaxtorPostgreSql.
+        if (isDevelopment())
+            EnsureCreatedFilter.Shared.Hold();
         ILogger logger = context.LoggerFactory.CreateLogger("Paxtor.PostgreSql");
         return new PostgreSqlStore(
             context.Loop,

@@ -32,8 +32,8 @@ public sealed class AppTests : IAsyncDisposable
     [Fact]
     public async Task EachCustomer_HasOneCart()
     {
-        await CartOf("ada", web1).AddAsync("apple", 2);
-        await CartOf("ada", web2).AddAsync("apple", 1);
+        await CartOf("ada", web1).AddAsync("apple", 2, Cancelled);
+        await CartOf("ada", web2).AddAsync("apple", 1, Cancelled);
         Assert.Equal(3, (await CartOf("ada", web1).ViewAsync()).Items["apple"]);
         Assert.Empty((await CartOf("bob", web1).ViewAsync()).Items);
     }

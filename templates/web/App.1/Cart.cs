@@ -6,7 +6,7 @@ namespace App._1;
 [ProcessContract("cart.v1")]
 public interface ICart
 {
-    ValueTask<CartView> AddAsync(string item, int count);
+    ValueTask<CartView> AddAsync(string item, int count, CancellationToken cancellationToken = default);
 
     ValueTask<CartView> ViewAsync();
 }
@@ -26,8 +26,10 @@ public sealed class Cart(DurableState<CartState> state, ProcessContext context) 
 {
     private ImmutableDictionary<string, int> Items => state.Value?.Items ?? ImmutableDictionary<string, int>.Empty;
 
-    public async ValueTask<CartView> AddAsync(string item, int count)
+    public async ValueTask<CartView> AddAsync(string item, int count, CancellationToken cancellationToken)
     {
+        // Pass the token to your own I/O. It is cancelled when the caller gives up, or the cart must stop.
+        cancellationToken.ThrowIfCancellationRequested();
         await state.SaveAsync(new CartState(Items.SetItem(item, Items.GetValueOrDefault(item) + count)));
         return await ViewAsync();
     }

@@ -29,8 +29,8 @@ app.UseExceptionHandler(
 
 // A virtual actor: each customer has one cart in the whole cluster, and every instance reaches it.
 app.MapGet("/carts/{customer}", (string customer, INames names) => names.Get<ICart>(customer).ViewAsync());
-app.MapPost("/carts/{customer}/{item}", (string customer, string item, INames names) =>
-    names.Get<ICart>(customer).AddAsync(item, 1)
+app.MapPost("/carts/{customer}/{item}", (string customer, string item, INames names, CancellationToken aborted) =>
+    names.Get<ICart>(customer).AddAsync(item, 1, aborted)
 );
 
 // A lock: one instance at a time writes the report.
