@@ -105,26 +105,25 @@ internal sealed class ReadyCheck(PaxtorNode node) : IHealthCheck
 /// <summary>Describes a node for health checks.</summary>
 internal static class NodeHealth
 {
-    /// <summary>Adds the check <c>paxtor.KIND</c> or <c>paxtor.CLUSTER.KIND</c>, unless the node opts out.</summary>
+    /// <summary>Adds one of the checks of a node.</summary>
     public static void AddCheck(
         IServiceCollection services,
         string cluster,
         string kind,
         string[] tags,
         Func<IServiceProvider, IHealthCheck> create
-    )
+    ) => services.AddHealthChecks().Add(new HealthCheckRegistration(NameOf(cluster, kind), create, null, tags));
+
+    /// <summary>
+    /// Removes the checks of a node that opts out. Asking before they are added would make <c>MapHealthChecks</c> read
+    /// the node's settings, and throw for an error that belongs to the host's start.
+    /// </summary>
+    public static void RemoveChecks(IServiceProvider services, string cluster)
     {
-        string name = cluster.Length > 0 ? $"paxtor.{cluster}.{kind}" : $"paxtor.{kind}";
-        services.AddHealthChecks();
-        services
-            .AddOptions<HealthCheckServiceOptions>()
-            .Configure<IOptionsMonitor<PaxtorOptions>>(
-                (checks, nodes) =>
-                {
-                    if (nodes.Get(cluster).HealthChecks)
-                        checks.Registrations.Add(new HealthCheckRegistration(name, create, failureStatus: null, tags));
-                }
-            );
+        string[] names = [NameOf(cluster, "live"), NameOf(cluster, "ready"), NameOf(cluster, "singletons")];
+        HealthCheckServiceOptions checks = services.GetRequiredService<IOptions<HealthCheckServiceOptions>>().Value;
+        foreach (HealthCheckRegistration check in checks.Registrations.Where(r => names.Contains(r.Name)).ToArray())
+            checks.Registrations.Remove(check);
     }
 
     public static IReadOnlyDictionary<string, object> Data(PaxtorNodeStatus status)
@@ -158,4 +157,7 @@ internal static class NodeHealth
             _ => $"The voter {status.Name} has no contact with the leader, or has not caught up with it.",
         };
     }
+
+    private static string NameOf(string cluster, string kind) =>
+        cluster.Length > 0 ? $"paxtor.{cluster}.{kind}" : $"paxtor.{kind}";
 }

@@ -118,14 +118,13 @@ public static class PaxtorServiceCollectionExtensions
             SectionsOf(s)
         ));
         services.AddKeyedSingleton(name, (s, _) =>
-            new HostedNode(
-                s.GetRequiredService<IOptionsMonitor<PaxtorOptions>>().Get(name),
-                section,
-                s.GetService<IHostEnvironment>(),
-                s.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance,
-                s
-            )
-        );
+        {
+            PaxtorOptions options = s.GetRequiredService<IOptionsMonitor<PaxtorOptions>>().Get(name);
+            if (!options.HealthChecks)
+                NodeHealth.RemoveChecks(s, name);
+            ILoggerFactory loggers = s.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance;
+            return new HostedNode(options, section, s.GetService<IHostEnvironment>(), loggers, s);
+        });
         services.AddSingleton<IHostedService>(s => new NodeLifetime(Hosted(s)));
         RegistrationCheck.Add(services);
         // The factory of a singleton gets the services outside of any scope.

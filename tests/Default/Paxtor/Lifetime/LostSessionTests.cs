@@ -236,8 +236,10 @@ public sealed class LostSessionTests : IAsyncLifetime
             static s => s.AddClusterSingleton<Chore>("k"),
             ("Paxtor:HealthChecks", "false")
         );
+        // As MapHealthChecks does, before the start.
+        HealthCheckService health = host.Host.Services.GetRequiredService<HealthCheckService>();
         await host.Host.StartAsync();
-        HealthReport report = await host.Host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
+        HealthReport report = await health.CheckHealthAsync();
         Assert.Empty(report.Entries);
     }
 
