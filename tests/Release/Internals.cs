@@ -56,10 +56,20 @@ internal sealed class Internals : IDisposable
             hidden.OfType<TypeDefinition>().SelectMany(t => users[t]).Where(IsInTestClass)
         );
         IMemberDefinition[] changed = [.. hidden.Where(m => !Shape(m).SequenceEqual(Shape(Today(m))))];
+        // An attribute of the assembly names each contract, and none can be read while one names a deleted type.
+        var attributes = (
+            from attribute in modules[0].Assembly.CustomAttributes
+            where Product.Has(AssemblyOf(attribute.AttributeType))
+            from type in attribute.ConstructorArguments.Select(static a => a.Value).OfType<TypeDefinition>()
+            select (Attribute: attribute, Type: type)
+        ).ToArray();
         int all = Tests().Length;
         Delete(ofInternals);
         int fit = Tests().Length;
         Delete(WithUsers(changed.SelectMany(m => users[m])).Except(ofInternals));
+        HashSet<TypeDefinition> kept = [.. modules[0].GetTypes()];
+        foreach ((CustomAttribute attribute, _) in attributes.Where(a => !kept.Contains(a.Type)))
+            modules[0].Assembly.CustomAttributes.Remove(attribute);
         string[] tests = Tests();
 
         string name = modules[0].Assembly.Name.Name;
