@@ -11,7 +11,7 @@ namespace Paxtor.Cli.Tests.Commands;
 /// <summary>In a project's folder, commands find the application's cluster.</summary>
 public sealed class ProjectSettingsTests : IDisposable
 {
-    /// <summary>Starts and stops a pool, whose socket is under the home directory, which is the test's folder.</summary>
+    /// <summary>Starts and stops a pool, with the test's folder as the home directory for its socket.</summary>
     private const string StartPool =
         "XDG_RUNTIME_DIR= PAXTOR_POOLS= paxtor pool start --host localhost --until-input-closes </dev/null";
 
