@@ -156,6 +156,9 @@ public sealed class DataSourceTests(DataSourceTests.Secured secured) : IClassFix
         AccessDeniedException error = await Assert.ThrowsAsync<AccessDeniedException>(() => node.PairAsync("k"));
         Assert.Contains("before opening a connection", error.Message, StringComparison.Ordinal);
         Array.ForEach(requests, static r => r.Dispose());
+        // The node leaves a pool alone that it does not use, and Npgsql keeps idle connections for minutes.
+        if (!sharesSource)
+            NpgsqlConnection.ClearPool(requests[0]);
         await node.UntilSessionAsync();
         await node.PairAsync("k");
     }
