@@ -46,7 +46,8 @@ public interface IReminderHandler
     /// <param name="reminder">The reminder that is due.</param>
     /// <param name="cancellationToken">
     /// Cancelled when the actor must exit. In a graceful shutdown, the handler first has time to finish. If it returns
-    /// after a shutdown or move has cancelled the token, the reminder is delivered again.
+    /// after the token is cancelled, that counts as throwing <see cref="OperationCanceledException"/>, so the reminder
+    /// is delivered again. This does not apply if the actor has first called <see cref="ProcessContext.Exit"/>.
     /// </param>
     ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken) => OnReminderAsync(reminder);
 

@@ -128,7 +128,11 @@ internal sealed class ActivationReminders(StatefulActivation activation, Activat
     private void OnFailed(Reminder reminder, Exception error)
     {
         thrown = new Failure(reminder, error is OperationCanceledException);
-        if (thrown.IsCancellation && (!activation.IsHeld || activation.MovesAtEnd))
+        // A forced move cancels the handler before the loop sets MovesAtEnd.
+        bool isMoving =
+            activation.MovesAtEnd
+            || ReferenceEquals(Host.Runtime.Find(activation.Pid)?.ExitReason, IProcessTenure.MovesReason);
+        if (thrown.IsCancellation && (!activation.IsHeld || isMoving))
         {
             NameLogMessages.ReminderInterrupted(Host.Log, Key, reminder.Name);
             return;

@@ -125,24 +125,23 @@ internal sealed partial class ProcessCell
     /// <summary>Handles a request to exit.</summary>
     public void OnExitRequest(Pid from, ExitReason reason)
     {
-        if (reason.Kind == ExitKind.Killed)
+        if (reason.Kind != ExitKind.Killed)
         {
-            RequestExit(reason);
-            return;
-        }
-
-        lock (this)
-        {
-            if (phase >= ProcessPhase.Exiting)
-                return;
-            if (TrapExits)
+            lock (this)
             {
-                Post(new ExitMessage(from, reason, null));
-                return;
+                if (phase >= ProcessPhase.Exiting)
+                    return;
+                if (TrapExits)
+                {
+                    Post(new ExitMessage(from, reason, null));
+                    return;
+                }
             }
         }
 
-        if (reason.Kind != ExitKind.Normal || from == Pid)
+        if (from == Pid)
+            Exit(reason);
+        else if (reason.Kind != ExitKind.Normal)
             RequestExit(reason);
     }
 

@@ -394,7 +394,12 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
         }
     }
 
-    public override void Exit(ExitReason? reason = null) => RequestExit(reason ?? Paxtor.ExitReason.Normal);
+    public override void Exit(ExitReason? reason = null)
+    {
+        lock (this)
+            Extras.HasChosenExit |= Extras.Messages?.Token.IsCancellationRequested != true;
+        RequestExit(reason ?? Paxtor.ExitReason.Normal);
+    }
 
     public override ValueTask RemindAsync(string name, Schedule schedule)
     {

@@ -33,6 +33,9 @@ internal sealed class ProcessExtras
     /// <summary>See <see cref="ProcessCell.MessageToken"/>. Its one use lasts as long as the process.</summary>
     public HandlerToken? Messages;
 
+    /// <summary>Whether the process asked to exit before anything else cancelled that token. Thread-safe.</summary>
+    public volatile bool HasChosenExit;
+
     /// <summary>The token of <see cref="IProcessStop"/>.</summary>
     public TwoStepCancellation Cleanup => field ??= new();
 

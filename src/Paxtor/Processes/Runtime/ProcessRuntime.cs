@@ -447,9 +447,6 @@ internal sealed partial class ProcessRuntime
     /// <summary>Whether virtual actors can start although the node stops, since running work may call them.</summary>
     public bool ServesRunningWork => servesRunningWork;
 
-    /// <summary>Whether the node stops, and the time for handlers to finish is over. Thread-safe.</summary>
-    public bool HasCancelledHandlers => stopping && !letsHandlersFinish;
-
     /// <summary>Asks all processes that have not ended to exit, and their handlers to return.</summary>
     public void StopRest()
     {

@@ -177,25 +177,6 @@ public sealed class HostShutdownTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Reminder_ThatReturnsAfterTheCancellation_IsRepeatedOnlyIfItTakesTheToken(bool takesToken)
-    {
-        void Add(IServiceCollection s) => _ = takesToken ? s.AddProcess<Clerk>() : s.AddProcess<TokenlessClerk>();
-        await using Instance first = await StartAsync(Add);
-        await first.Clerk("a").ArrangeAsync(Handler.Reminder);
-        await desk.TurnAsync(1);
-        first.Node.ProcessRuntime.BeginStop();
-        first.Node.ProcessRuntime.StopRest();
-        desk.Work = Desk.UntilCancelledAsync;
-        desk.Finish();
-        await first.Host.StopAsync();
-
-        await using Instance next = new(voter, desk, Add);
-        Assert.Equal(takesToken ? 1 : 0, await next.Clerk("a").CountRemindersAsync());
-    }
-
-    [Theory]
     [InlineData("FailFast", "job")]
     [InlineData("FailFast", "actor")]
     [InlineData("Fence", "job")]

@@ -40,10 +40,8 @@ internal sealed class ReminderMessage(
         await handler.OnReminderAsync(reminder, cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
 
         // A handler may return early instead of throwing. One that cancels its own token, by exiting, has finished.
-        bool isInterrupted =
-            cell.Runtime.HasCancelledHandlers || ReferenceEquals(cell.ExitReason, IProcessTenure.MovesReason);
-        if (isInterrupted && TakesToken(handler))
-            cancellationToken.ThrowIfCancellationRequested();
+        if (cancellationToken.IsCancellationRequested && !cell.Extras.HasChosenExit && TakesToken(handler))
+            throw new OperationCanceledException(cancellationToken);
     }
 
     protected override void Handled(ProcessCell cell) => handled(reminder);
