@@ -176,8 +176,7 @@ internal sealed class NodeSettings
             IsVoter = votes,
             Zone = TypedText.Unpad(options.Zone) ?? "",
             DataDirectory = used,
-            // A program without a host has no environment. As the only voter that nobody can join, it is a trial.
-            SavesDiskSpace = used is not null && (options.IsDevelopment ?? (named is null && listen is null)),
+            SavesDiskSpace = used is not null && (options.IsDevelopment ?? PauseSetting.IsDevelopmentProcess()),
             Credentials = credentials,
             Session = new SessionOptions
             {

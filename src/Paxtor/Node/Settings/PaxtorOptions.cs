@@ -137,7 +137,7 @@ public sealed class PaxtorOptions
     /// <c>paxtor quorum set</c>.</para>
     /// <para>Use a local disk with room for 1 GiB plus five times the size of the store. A new voter preallocates two
     /// log files of 64 MiB and a reserve of 8 MiB; on a smaller disk it takes less, but allow at least 16 MiB. In
-    /// Development, and as a <c>single</c> node without a host or <see cref="Listen"/>, its files have 2 MiB.</para>
+    /// Development, which a program without a host selects with <c>DOTNET_ENVIRONMENT</c>, they have 2 MiB.</para>
     /// <para>If a majority of the disks is full and the store outgrows those files, new locks and actors are rejected.
     /// Held locks remain, and the cluster recovers within a minute after space is freed.</para>
     /// </remarks>
@@ -373,7 +373,8 @@ public sealed class PaxtorOptions
     /// <remarks>
     /// <para>Running handlers and scheduled runs have a quarter of this time to finish before their tokens are
     /// cancelled. With a host and without this setting, they have two thirds of <c>HostOptions.ShutdownTimeout</c>
-    /// instead, and the node waits for them until that timeout.</para>
+    /// instead, and the node waits for them until that timeout. .NET's <c>Bind</c> sets every property, even without
+    /// a key, so pass the configuration to <c>AddPaxtor</c> instead.</para>
     /// <para>If a voter's disk hangs, shutdown still completes, but the data directory stays in use until the disk
     /// responds or the process exits.</para>
     /// </remarks>

@@ -36,16 +36,7 @@ public sealed class DataSizeTests : IDisposable
     }
 
     [Fact]
-    public async Task ProgramWithoutAHost_StaysSmall()
-    {
-        await using (PaxtorNode node = await PaxtorNode.StartAsync(Single()))
-            await TakeLockAsync(node.Locks);
-
-        Assert.InRange(StoredBytes(), 1, SmallBytes);
-    }
-
-    [Fact]
-    public async Task OutsideDevelopment_OrListening_PreallocatesInFull()
+    public async Task OutsideDevelopment_WithOrWithoutAHost_PreallocatesInFull()
     {
         using (IHost host = await StartHostAsync("Production", folder["hosted"]))
         {
@@ -53,9 +44,7 @@ public sealed class DataSizeTests : IDisposable
             await host.StopAsync();
         }
 
-        PaxtorOptions listening = Single();
-        listening.Listen = "127.0.0.1:0";
-        await using (PaxtorNode node = await PaxtorNode.StartAsync(listening))
+        await using (PaxtorNode node = await PaxtorNode.StartAsync(Single()))
             await TakeLockAsync(node.Locks);
 
         string[] segments = Directory.GetFiles(folder.Path, "wal-*.log", SearchOption.AllDirectories);
