@@ -115,14 +115,20 @@ public sealed class LostSessionTests : IAsyncLifetime
     [InlineData(false)]
     public async Task Cleanup_IsCancelledByTheLoss_ButNotByAnOrdinaryExit(bool isLost)
     {
-        desk.Work = static _ => Task.CompletedTask;
+        // A slow shutdown cancels the token later, even if the cleanup has returned.
+        TaskCompletionSource<bool> wasCancelled = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        desk.Work = token =>
+        {
+            wasCancelled.SetResult(token.IsCancellationRequested);
+            return Task.CompletedTask;
+        };
         await using Instance host = await new Instance(voter, desk, static s => s.AddProcess<TidyClerk>()).StartAsync();
         await host.Clerk("a").WhereAsync();
         if (isLost)
             host.LoseSession();
         else
             await host.Host.StopAsync();
-        Assert.Equal(isLost, (await desk.TurnAsync(1)).Token.IsCancellationRequested);
+        Assert.Equal(isLost, await wasCancelled.Task.WaitAsync(Wait.Limit));
     }
 
     /// <summary>Describing an exception reads symbol files, which takes seconds on a tenth of a core.</summary>

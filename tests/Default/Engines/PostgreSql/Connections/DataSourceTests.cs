@@ -163,7 +163,9 @@ public sealed class DataSourceTests(DataSourceTests.Secured secured) : IClassFix
         await node.PairAsync("k");
     }
 
+    /// <summary>Runs alone, since EF Core's <c>EnsureDeleted</c> in other tests clears all pools.</summary>
     [Fact]
+    [Trait("Run", "Alone")]
     public async Task FullServer_IsWaitedFor_UnlessConnectionsOfThisProcessShutTheNodeOut()
     {
         Account account = await Account.CreateAsync(server);

@@ -87,8 +87,9 @@ public sealed class SilentServerTests
         Assert.False(held.IsHeld);
     }
 
+    /// <summary>Runs alone, since a server that stalls for 2 s is silent.</summary>
     [Theory]
-    [Trait("Run", "Full")]
+    [Trait("Run", "Alone")]
     [InlineData("resumes")]
     [InlineData("refuses the node")]
     public async Task ServerThatAnswers_KeepsItsConnections_AlthoughAnOwnerDoesNotStop(string fault)
