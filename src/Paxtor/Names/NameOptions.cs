@@ -52,7 +52,8 @@ public sealed record NameOptions
     /// is null, which selects the less loaded of two random nodes, by their last reported number of virtual actors.
     /// </summary>
     /// <remarks>
-    /// <para>The function runs on the calling node, on any thread, and possibly more than once.</para>
+    /// <para>The function runs on the calling node, on any thread, and possibly more than once. Other nodes whose
+    /// hosts are starting or stopping are offered only as a last resort.</para>
     /// <para>It is a preference, not a constraint: it is not used when a permanent actor restarts, a node shuts down or
     /// is drained, or a reminder or queued one-way messages activate the actor. To keep a class off a node, do not
     /// register it there.</para>

@@ -47,7 +47,7 @@ public interface IReminderHandler
     /// <param name="cancellationToken">
     /// Cancelled when the actor must exit. In a graceful shutdown, the handler first has time to finish. If it returns
     /// after the token is cancelled, that counts as throwing <see cref="OperationCanceledException"/>, so the reminder
-    /// is delivered again. This does not apply if the actor has first called <see cref="ProcessContext.Exit"/>.
+    /// is retried. This does not apply if the actor has first called <see cref="ProcessContext.Exit"/>.
     /// </param>
     ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken) => OnReminderAsync(reminder);
 

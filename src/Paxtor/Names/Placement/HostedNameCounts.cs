@@ -64,21 +64,29 @@ internal sealed class HostedNameCounts(NameService service)
     /// <param name="className">The class.</param>
     /// <param name="without">The nodes to leave out.</param>
     /// <param name="isCapable">Whether a node has a suitable version of the class.</param>
-    public List<NameCandidate> Candidates(string className, ICollection<string> without, Predicate<Member> isCapable)
+    /// <param name="offersOwn">Whether this node is among them even if it tells the others to keep out.</param>
+    public List<NameCandidate> Candidates(
+        string className,
+        ICollection<string> without,
+        Predicate<Member> isCapable,
+        bool offersOwn = false
+    )
     {
-        List<NameCandidate> open = [];
+        List<NameCandidate> offered = [];
         List<NameCandidate> all = [];
+        bool hasOpenNode = false;
         foreach (Member member in service.Members.Hosts)
         {
             if (!member.Declares(className) || without.Contains(member.Name) || !isCapable(member))
                 continue;
             NameCandidate candidate = new(member.Public, Of(member.Name));
             all.Add(candidate);
-            if (!member.KeepsOutNames)
-                open.Add(candidate);
+            if (!member.KeepsOutNames || (offersOwn && member.Name == service.Node))
+                offered.Add(candidate);
+            hasOpenNode = hasOpenNode || (!member.KeepsOutNames && !IsBroken(member.Name, className));
         }
 
-        return open.Exists(c => !IsBroken(c.Member.Name, className)) ? open : all;
+        return hasOpenNode ? offered : all;
     }
 
     /// <summary>Whether so many starts of a class in a row have failed on a node that the node is the cause.</summary>

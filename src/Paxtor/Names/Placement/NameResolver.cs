@@ -297,8 +297,13 @@ internal sealed class NameResolver(NameService service)
         }
 
         NamedProcessSpec spec = resolution.First.Spec;
-        List<NameCandidate> candidates = service.HostedCounts.Candidates(spec.Class, resolution.Tried, m =>
-            !Lacks(m, spec, resolution.Method) && Versions.Reads(m, spec.Class, resolution.State.Version)
+        // A rule may insist on its own node, also for a hosted service that calls while the host starts or stops.
+        bool offersOwn = spec.Options.Placement is not null && !service.Host.KeepsOut && !service.Starvation.IsStarved;
+        List<NameCandidate> candidates = service.HostedCounts.Candidates(
+            spec.Class,
+            resolution.Tried,
+            m => !Lacks(m, spec, resolution.Method) && Versions.Reads(m, spec.Class, resolution.State.Version),
+            offersOwn
         );
         if (candidates.Count == 0)
         {
