@@ -79,8 +79,10 @@ public sealed class EarlierLinesTests : IDisposable
             await RunAsync("PARALLEL='--tag --timeout 200%' paxtor pool map --timeout 1h echo ::: a")
         );
 
+    /// <summary>Runs alone: it takes half a minute on an idle core, and gets an eighth of one beside others.</summary>
     [Fact]
     [Trait("Run", "Long")]
+    [Trait("Run", "Alone")]
     public Task PoolRun_SendsMoreThanOneGiB() =>
         Line_Works_WithOneWarning(
             "head -c 1025M /dev/zero | paxtor pool run --host localhost --input wc -c",
