@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using Npgsql;
 using Paxtor.Foundation.Unix;
+using Paxtor.PostgreSql.Tests.Connections;
 using Paxtor.PostgreSql.Tests.Nodes;
 using Paxtor.Tests.PostgreSql;
 
@@ -114,8 +115,10 @@ public sealed class SilentServerTests
         }
         else
         {
-            await server.ExecuteAsync("ALTER ROLE node NOLOGIN");
-            await server.ExecuteAsync("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'node'");
+            Account account = new(server, "node", "postgres");
+            await account.UntilBackendAsync(EngineServer.Listener);
+            await account.AlterAsync("NOLOGIN");
+            await account.TerminateAsync();
         }
 
         await terminated.Task.WaitAsync(Wait.Limit);

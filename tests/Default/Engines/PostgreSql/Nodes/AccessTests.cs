@@ -1,3 +1,4 @@
+using Paxtor.PostgreSql.Tests.Connections;
 using Paxtor.PostgreSql.Tests.Faults;
 using Paxtor.Tests.PostgreSql;
 
@@ -76,6 +77,8 @@ public sealed class AccessTests(PostgreSqlServer server) : IClassFixture<Postgre
             }
         );
         LockHandle held = await node.Locks.AcquireAsync("held", Wait.Limit);
+        // The listener connects last. A login that is under way would survive both the rotation and the signal.
+        await new Account(server, user, database).UntilBackendAsync(EngineServer.Listener);
 
         // The file follows late, and is missing in between.
         await server.ExecuteAsync($"ALTER ROLE {user} PASSWORD 'second; with=''signs'");
