@@ -61,7 +61,8 @@ public abstract class ProcessContext
     /// </summary>
     /// <remarks>
     /// A method that waits for an event should observe both this token and its own. Otherwise it delays a graceful
-    /// shutdown until then; see <see cref="PaxtorOptions.StopTimeout"/>.
+    /// shutdown until then; see <see cref="PaxtorOptions.StopTimeout"/>. A reminder handler that stops early for this
+    /// token must throw, since returning marks the reminder as handled.
     /// </remarks>
     public abstract CancellationToken Stopping { get; }
 
