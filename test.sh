@@ -17,6 +17,8 @@ cd "$(dirname "$0")" || exit 1
 # The compilers and tests are too short for profile-guided code, and threads that spin take the processor from others.
 export DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
+# Development changes a node's defaults, so each test chooses its environment itself.
+unset DOTNET_ENVIRONMENT ASPNETCORE_ENVIRONMENT
 
 # stop LINE...: ends a run that cannot begin to test.
 stop() {
