@@ -52,8 +52,10 @@ public sealed record NameOptions
     /// is null, which selects the less loaded of two random nodes, by their last reported number of virtual actors.
     /// </summary>
     /// <remarks>
-    /// <para>The function runs on the calling node, on any thread, and possibly more than once. Other nodes whose
-    /// hosts are starting or stopping are offered only as a last resort.</para>
+    /// <para>The function runs on the calling node, on any thread, and possibly more than once.</para>
+    /// <para>The calling node is offered even while its host starts or stops. Other such nodes, and drained ones, are
+    /// offered only as a last resort, or after the function has thrown or returned no candidate. The call then waits,
+    /// up to its timeout, until the selected node takes the actor.</para>
     /// <para>It is a preference, not a constraint: it is not used when a permanent actor restarts, a node shuts down or
     /// is drained, or a reminder or queued one-way messages activate the actor. To keep a class off a node, do not
     /// register it there.</para>

@@ -127,8 +127,9 @@ internal sealed class NameResolver(NameService service)
             Class = spec.Class,
             Restart = spec.Restart ?? NameRestart.Temporary,
             IsAsDeclared = spec.Restart is null,
-            // Not if it is asked only because it had the name.
-            IsLastResort = node != resolution.Owner?.Name && service.Members.KeepsOutNames(node),
+            // Not if it is asked only because it had the name, or because the placement rule accepts no other.
+            IsLastResort =
+                node != resolution.Owner?.Name && !resolution.RuleInsists && service.Members.KeepsOutNames(node),
             IdleTimeout = spec.IdleTimeout,
             Arguments = resolution.First.Arguments,
             OnLost = spec.Options.ChosenOnLost,
@@ -225,6 +226,9 @@ internal sealed class NameResolver(NameService service)
                     resolution.SetProblem(VersionErrors.NotMoved(spec, method, node));
                 resolution.Tried.Clear();
                 return reply.Text.Length > 0;
+            case StartNameOutcome.Leaving when reply.Text.Length == 0:
+                (resolution.Refusers ??= []).Add(node);
+                return true;
             default:
                 if (reply.Text.Length > 0)
                     resolution.SetProblem(new AccessDeniedException(reply.Text));
@@ -302,7 +306,7 @@ internal sealed class NameResolver(NameService service)
         List<NameCandidate> candidates = service.HostedCounts.Candidates(
             spec.Class,
             resolution.Tried,
-            m => !Lacks(m, spec, resolution.Method) && Versions.Reads(m, spec.Class, resolution.State.Version),
+            m => IsCapable(m, resolution),
             offersOwn
         );
         if (candidates.Count == 0)
@@ -315,13 +319,55 @@ internal sealed class NameResolver(NameService service)
             return null;
         }
 
-        if (spec.Options.Placement is not { } rule)
+        if (spec.Options.Placement is null)
             return resolution.Chosen = service.HostedCounts.Choose(candidates, spec.Class).Member.Name;
+        resolution.Chosen = await ChooseByRuleAsync(resolution, candidates).ConfigureAwait(false);
+        return resolution.Tried.Contains(resolution.Chosen) ? null : resolution.Chosen;
+    }
+
+    private bool IsCapable(Member member, NameResolution resolution) =>
+        !Lacks(member, resolution.First.Spec, resolution.Method)
+        && Versions.Reads(member, resolution.First.Spec.Class, resolution.State.Version);
+
+    /// <summary>
+    /// Applies the placement rule. If it accepts no candidate, it is also offered the nodes that take no new names for
+    /// now: such a node may have the name already, or take it once its host has started.
+    /// </summary>
+    private async ValueTask<string> ChooseByRuleAsync(NameResolution resolution, List<NameCandidate> candidates)
+    {
+        NamedProcessSpec spec = resolution.First.Spec;
+        resolution.RuleInsists = false;
+        try
+        {
+            return await RunRuleAsync(spec, candidates).ConfigureAwait(false);
+        }
+        catch (ContractException rejection)
+        {
+            List<NameCandidate> all = service
+                .Members.Hosts.Where(m => m.Declares(spec.Class) && IsCapable(m, resolution))
+                .Where(m => !resolution.Tried.Contains(m.Name) || resolution.Refusers?.Contains(m.Name) == true)
+                .Select(m => new NameCandidate(m.Public, service.HostedCounts.Of(m.Name)))
+                .ToList();
+            if (all.TrueForAll(a => candidates.Exists(c => c.Member.Name == a.Member.Name)))
+                throw;
+
+            string node = await RunRuleAsync(spec, all).ConfigureAwait(false);
+            resolution.RuleInsists = true;
+            string problem =
+                $"The placement rule of the actor {spec} insists on the node {node}, which is starting, stopping or "
+                + "drained. Call again later, or let the rule fall back to another candidate.";
+            SetProblem(resolution, new ContractException(problem, rejection.InnerException));
+            return node;
+        }
+    }
+
+    private async ValueTask<string> RunRuleAsync(NamedProcessSpec spec, List<NameCandidate> candidates)
+    {
         NameCandidate chosen;
         try
         {
             chosen = await OffLoopCall<NameCandidate>
-                .RunAsync(Loop, service.Runtime.Scheduler, () => new(rule(candidates)))
+                .RunAsync(Loop, service.Runtime.Scheduler, () => new(spec.Options.Placement!(candidates)))
                 .ConfigureAwait(false);
         }
 #pragma warning disable CA1031 // The callers that use the name get what the application's rule throws.
@@ -335,7 +381,7 @@ internal sealed class NameResolver(NameService service)
         }
 
         return candidates.Contains(chosen)
-            ? resolution.Chosen = chosen.Member.Name
+            ? chosen.Member.Name
             : throw new ContractException(
                 $"The placement rule of the actor {spec} chose a node that is not one of the candidates."
             );
@@ -390,76 +436,5 @@ internal sealed class NameResolver(NameService service)
                 $"No node in the cluster declares the actor class '{spec.Class}' (services.AddProcess<…>() or "
                     + "PaxtorOptions.Processes) and has the services that its constructor needs."
             );
-    }
-
-    /// <summary>The resolution of one name, with the lookups that wait for it.</summary>
-    private sealed class NameResolution
-    {
-        public NameResolution(NameLookup first)
-        {
-            First = first;
-            Lookups.Add(first);
-            if (first.Unreachable is not null)
-                Tried.Add(first.NotPid.Node);
-        }
-
-        public NameLookup First { get; }
-
-        public List<NameLookup> Lookups { get; } = [];
-
-        /// <summary>The nodes that were asked without success, or cannot be reached.</summary>
-        public List<string> Tried { get; } = [];
-
-        /// <summary>The method for which a node is being chosen: that of the oldest lookup.</summary>
-        public ContractMethod? Method { get; set; }
-
-        /// <summary>The version of the state, and the reply of the last node for which it was too new.</summary>
-        public (int Version, string Problem) State { get; set; } = (0, "");
-
-        /// <summary>The last node that was chosen among the capable ones.</summary>
-        public string? Chosen { get; set; }
-
-        /// <summary>Ends the pause while the last process finishes its methods.</summary>
-        public LoopAutoResetEvent? Joined { get; set; }
-
-        public int Polls { get; set; }
-
-        /// <summary>The node to ask next.</summary>
-        public string? Prefer { get; set; }
-
-        /// <summary>The node that has the name, as another node has said last; null when it is not known.</summary>
-        public Member? Owner { get; set; }
-
-        /// <summary>Whether a lookup still waits.</summary>
-        public bool IsWanted
-        {
-            get
-            {
-                Lookups.RemoveAll(static a => !a.IsWaiting);
-                return Lookups.Count > 0;
-            }
-        }
-
-        /// <summary>Fails the lookups for one method, each with a copy of the error.</summary>
-        public void Fail(ContractMethod? method, PaxtorException error)
-        {
-            foreach (NameLookup lookup in Lookups.Where(l => l.Method == method))
-                lookup.TrySetException(error.Copy());
-            Lookups.RemoveAll(l => l.Method == method);
-        }
-
-        /// <summary>Fails all lookups, each with a copy of the error.</summary>
-        public void Fail(PaxtorException error)
-        {
-            foreach (NameLookup lookup in Lookups)
-                lookup.TrySetException(error.Copy());
-            Lookups.Clear();
-        }
-
-        public void SetProblem(Exception problem)
-        {
-            foreach (NameLookup lookup in Lookups)
-                lookup.SetProblem(problem);
-        }
     }
 }

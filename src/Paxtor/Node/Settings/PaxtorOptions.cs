@@ -373,8 +373,8 @@ public sealed class PaxtorOptions
     /// <remarks>
     /// <para>Running handlers and scheduled runs have a quarter of this time to finish before their tokens are
     /// cancelled. With a host and without this setting, they have two thirds of <c>HostOptions.ShutdownTimeout</c>
-    /// instead, and the node waits for them until that timeout. Handlers are never cancelled before the hosted
-    /// services have stopped.</para>
+    /// instead, and the node waits for them until that timeout. The shutdown cancels the handlers of virtual actors
+    /// only after the hosted services have stopped.</para>
     /// <para>.NET's <c>Bind</c> sets this even without a key, so pass the configuration to <c>AddPaxtor</c>.</para>
     /// <para>If a voter's disk hangs, shutdown still completes, but the data directory stays in use until the disk
     /// responds or the process exits.</para>

@@ -70,28 +70,6 @@ public sealed class HostStartTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task PlacementRule_CanChooseItsOwnNode_WhileThatStarts_ButNotInMaintenance()
-    {
-        Migrator migrator = new();
-        await using Instance old = await new Instance(voter, desk, static s => s.AddProcess<Clerk>()).StartAsync();
-        NameCandidate PreferFresh(IReadOnlyList<NameCandidate> candidates) =>
-            candidates.FirstOrDefault(c => c.Member.Name != old.Node.Name) ?? candidates[0];
-        await using Instance fresh = new(voter, desk, s =>
-            s.AddProcess<Clerk>(o => o.Placement = PreferFresh).AddSingleton<IHostedService>(migrator)
-        );
-        Task start = fresh.Host.StartAsync();
-        await migrator.Begun;
-        await fresh.UntilSeesAsync(fresh, takesWork: false);
-        await fresh.UntilSeesAsync(old, takesWork: true);
-        Assert.Equal(fresh.Node.Name, await fresh.Clerk("a").WhereAsync());
-
-        fresh.Node.NameService.Loop.Post(static names => names.Evacuation.Begin(), fresh.Node.NameService);
-        Assert.Equal(old.Node.Name, await fresh.Clerk("b").WhereAsync());
-        migrator.Finish();
-        await start;
-    }
-
-    [Fact]
     public async Task OnlyHostThatIsStarting_MakesOtherNodesWait_AlsoForPermanentActors()
     {
         Migrator migrator = new();
@@ -157,23 +135,5 @@ public sealed class HostStartTests : IAsyncLifetime
         await services.GetRequiredService<INames>().Get<IClerk>("a").ArrangeAsync(Handler.Reminder);
         await desk.TurnAsync(1);
         desk.Finish();
-    }
-
-    private sealed class Migrator : IHostedService
-    {
-        private readonly TaskCompletionSource begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        private readonly TaskCompletionSource done = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-        public Task Begun => begun.Task.WaitAsync(Wait.Limit);
-
-        public void Finish() => done.SetResult();
-
-        public Task StartAsync(CancellationToken cancellationToken)
-        {
-            begun.SetResult();
-            return done.Task;
-        }
-
-        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }
