@@ -55,7 +55,7 @@ public sealed record NameOptions
     /// <para>The function runs on the calling node, on any thread, and possibly more than once.</para>
     /// <para>The calling node is offered even while its host starts or stops. Other such nodes, and drained ones, are
     /// offered only as a last resort, or after the function has thrown or returned no candidate. The call then waits,
-    /// up to its timeout, until the selected node takes the actor.</para>
+    /// up to its timeout, until the selected node takes the actor or leaves.</para>
     /// <para>It is a preference, not a constraint: it is not used when a permanent actor restarts, a node shuts down or
     /// is drained, or a reminder or queued one-way messages activate the actor. To keep a class off a node, do not
     /// register it there.</para>

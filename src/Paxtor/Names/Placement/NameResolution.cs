@@ -21,7 +21,7 @@ internal sealed class NameResolution
     /// <summary>The nodes that were asked without success, or cannot be reached.</summary>
     public List<string> Tried { get; } = [];
 
-    /// <summary>The nodes that have replied that they take no new names.</summary>
+    /// <summary>The nodes whose last reply was that they take no new names.</summary>
     public HashSet<string>? Refusers { get; set; }
 
     /// <summary>Whether the placement rule has rejected all nodes that take new names.</summary>

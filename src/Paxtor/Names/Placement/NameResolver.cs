@@ -1,3 +1,4 @@
+using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
 using Paxtor.Loop;
@@ -12,9 +13,9 @@ namespace Paxtor.Names;
 /// <see cref="StartNameRequest"/>. Lookups of one name at the same time share one resolution. On the loop.
 /// </summary>
 /// <remarks>
-/// It asks no quorum itself. The chosen node claims the name in one transaction. If a process has the name already, the
-/// same transaction returns that process. If its node lacks the method of a lookup, that node is asked to move it
-/// (<see cref="MethodMoves"/>).
+/// It usually asks no quorum itself. The chosen node claims the name in one transaction. If a process has the name
+/// already, the same transaction returns that process. If its node lacks the method of a lookup, that node is asked to
+/// move it (<see cref="MethodMoves"/>).
 /// </remarks>
 internal sealed class NameResolver(NameService service)
 {
@@ -136,6 +137,7 @@ internal sealed class NameResolver(NameService service)
             StartTimeout = spec.Options.StartTimeout,
         };
         resolution.Tried.Add(node);
+        resolution.Refusers?.Remove(node);
         StartNameReply reply;
         TimeSpan timeout = ReplyTimeoutOf(request.StartTimeout);
         try
@@ -300,7 +302,9 @@ internal sealed class NameResolver(NameService service)
             return preferred;
         }
 
-        NamedProcessSpec spec = resolution.First.Spec;
+        // The rule of a lookup that has given up must not hold up the others.
+        NamedProcessSpec spec = resolution.Lookups[0].Spec;
+        resolution.RuleInsists = false;
         // A rule may insist on its own node, also for a hosted service that calls while the host starts or stops.
         bool offersOwn = spec.Options.Placement is not null && !service.Host.KeepsOut && !service.Starvation.IsStarved;
         List<NameCandidate> candidates = service.HostedCounts.Candidates(
@@ -321,8 +325,27 @@ internal sealed class NameResolver(NameService service)
 
         if (spec.Options.Placement is null)
             return resolution.Chosen = service.HostedCounts.Choose(candidates, spec.Class).Member.Name;
-        resolution.Chosen = await ChooseByRuleAsync(resolution, candidates).ConfigureAwait(false);
-        return resolution.Tried.Contains(resolution.Chosen) ? null : resolution.Chosen;
+        string chosen = await ChooseByRuleAsync(resolution, candidates).ConfigureAwait(false);
+        if (!resolution.Tried.Contains(chosen))
+            return resolution.Chosen = chosen;
+        // That node has refused without reading the claim, so the process may be running elsewhere.
+        return await FindUntriedOwnerAsync(resolution).ConfigureAwait(false);
+    }
+
+    private async ValueTask<string?> FindUntriedOwnerAsync(NameResolution resolution)
+    {
+        try
+        {
+            if (await service.Claims.LookUpAsync(resolution.First.Spec.Key).ConfigureAwait(false) is not { } found)
+                return null;
+            string? owner = service.Members.OwnerOf(found.Claim.Pid)?.Name;
+            return owner is null || resolution.Tried.Contains(owner) ? null : owner;
+        }
+        catch (NoQuorumException)
+        {
+            resolution.SetProblem(NoQuorum(resolution.First.Spec));
+            return null;
+        }
     }
 
     private bool IsCapable(Member member, NameResolution resolution) =>
@@ -335,8 +358,7 @@ internal sealed class NameResolver(NameService service)
     /// </summary>
     private async ValueTask<string> ChooseByRuleAsync(NameResolution resolution, List<NameCandidate> candidates)
     {
-        NamedProcessSpec spec = resolution.First.Spec;
-        resolution.RuleInsists = false;
+        NamedProcessSpec spec = resolution.Lookups[0].Spec;
         try
         {
             return await RunRuleAsync(spec, candidates).ConfigureAwait(false);
@@ -354,8 +376,8 @@ internal sealed class NameResolver(NameService service)
             string node = await RunRuleAsync(spec, all).ConfigureAwait(false);
             resolution.RuleInsists = true;
             string problem =
-                $"The placement rule of the actor {spec} insists on the node {node}, which is starting, stopping or "
-                + "drained. Call again later, or let the rule fall back to another candidate.";
+                $"The placement rule of the actor {spec} insists on the node {node}, which is starting, stopping, "
+                + "drained or overloaded. Call again later, or let the rule fall back to another candidate.";
             SetProblem(resolution, new ContractException(problem, rejection.InnerException));
             return node;
         }

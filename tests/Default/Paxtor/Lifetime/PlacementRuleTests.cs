@@ -94,6 +94,39 @@ public sealed class PlacementRuleTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task RuleThatInsistsOnAStartingNode_FindsAnActorThatRunsElsewhere()
+    {
+        await using Instance holder = await StartWithoutRuleAsync();
+        await holder.Clerk("a").WhereAsync();
+        await using Instance fresh = await StartWithoutRuleAsync();
+        await using Instance caller = await StartInsistingOnAsync(fresh.Node.Name);
+        fresh.Node.SetTakesWork(false);
+        await caller.UntilSeesAsync(fresh, takesWork: false);
+
+        Assert.Equal(holder.Node.Name, await caller.Clerk("a").WhereAsync());
+    }
+
+    [Fact]
+    public async Task RuleOfACancelledLookup_DoesNotHoldUpOthers()
+    {
+        await using Instance fresh = await StartWithoutRuleAsync();
+        await using Instance caller = await StartWithoutRuleAsync();
+        fresh.Node.SetTakesWork(false);
+        await caller.UntilSeesAsync(fresh, takesWork: false);
+        async Task<Pid> FindAsync(NameOptions options, CancellationToken token) =>
+            await caller.Node.Names.Temporary.WhereIsAsync("a", ProcessSpec.For<Clerk>(), options, token);
+
+        using CancellationTokenSource patience = new();
+        Task insisting = FindAsync(new NameOptions { Placement = InsistOn(fresh.Node.Name) }, patience.Token);
+        await AssertKeepsWaitingAsync(insisting);
+        Task<Pid> plain = FindAsync(new NameOptions(), CancellationToken.None);
+        await patience.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => insisting);
+        Assert.Equal(caller.Node.Name, (await plain).Node);
+    }
+
+    [Fact]
     public async Task RuleThatAcceptsNoNode_FailsWithoutWaitingForAHost()
     {
         await using Instance other = await StartWithoutRuleAsync();
@@ -108,18 +141,17 @@ public sealed class PlacementRuleTests : IAsyncLifetime
     private Task<Instance> StartWithoutRuleAsync() =>
         new Instance(voter, desk, static s => s.AddProcess<Clerk>()).StartAsync();
 
-    private Task<Instance> StartInsistingOnAsync(string node, bool ruleThrows = true)
-    {
-        NameCandidate Insist(IReadOnlyList<NameCandidate> candidates)
+    private Task<Instance> StartInsistingOnAsync(string node, bool ruleThrows = true) =>
+        new Instance(voter, desk, s => s.AddProcess<Clerk>(o => o.Placement = InsistOn(node, ruleThrows))).StartAsync();
+
+    private Func<IReadOnlyList<NameCandidate>, NameCandidate> InsistOn(string node, bool ruleThrows = true) =>
+        candidates =>
         {
             if (candidates.FirstOrDefault(c => c.Member.Name == node) is not { } chosen)
                 return ruleThrows ? throw new KeyNotFoundException(node) : null!;
             Interlocked.Increment(ref choices);
             return chosen;
-        }
-
-        return new Instance(voter, desk, s => s.AddProcess<Clerk>(o => o.Placement = Insist)).StartAsync();
-    }
+        };
 
     /// <summary>A rule chooses its node again only after that node has refused.</summary>
     private async Task AssertKeepsWaitingAsync(Task call)
