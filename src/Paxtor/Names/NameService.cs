@@ -50,6 +50,7 @@ internal sealed class NameService : IClusterNames
         starvation.OnChanged = Evacuation.Publish;
         members.Observe(Evacuation.OnMembersChanged);
         Public = new NodeNames(runtime.Declarations, runtime.Processes);
+        TopicProblems = new TopicProblems(runtime.Scheduler.Time, log);
         Topics = runtime.Declarations.Topics.Values.ToDictionary(
             static t => t.Name,
             t => ((TopicType)t).CreateFeeds(this)
@@ -117,6 +118,8 @@ internal sealed class NameService : IClusterNames
 
     /// <summary>The feeds of the declared topics, by name.</summary>
     public IReadOnlyDictionary<string, ITopicFeeds> Topics { get; }
+
+    public TopicProblems TopicProblems { get; }
 
     /// <summary>The names as applications see them.</summary>
     public NodeNames Public { get; }
@@ -196,6 +199,7 @@ internal sealed class NameService : IClusterNames
     {
         foreach (ITopicFeeds feeds in Topics.Values)
             feeds.Close();
+        TopicProblems.Flush();
         Permanents.Close();
         Waker.Dispose();
         Balancer.Close();

@@ -270,6 +270,32 @@ internal class Activation(NameHost host, StartNameRequest request) : SessionReso
         return true;
     }
 
+    /// <summary>Returns what the predecessor has handed over, once. Called by the process when it starts.</summary>
+    public byte[]? TakeHandover()
+    {
+        byte[]? handed = Request.Handover;
+        Request.Handover = null;
+        return handed;
+    }
+
+    /// <summary>
+    /// Moves the name, if it is to move, and gives its next process some bytes. The exiting process calls this last.
+    /// </summary>
+    /// <returns>False if no node has confirmed it. The name may still move that way.</returns>
+    public ValueTask<bool> TryHandOverAsync(byte[] bytes) =>
+        new LoopCall<byte[], bool>(host.Loop, HandOverOnLoopAsync, bytes).RunAsync(
+            host.Runtime,
+            CancellationToken.None
+        );
+
+    private async ValueTask<bool> HandOverOnLoopAsync(byte[] bytes)
+    {
+        Request.Handover = bytes;
+        await host.MoveAsync(this, mail: 0).ConfigureAwait(false);
+        Request.Handover = null;
+        return MovedTo is not null;
+    }
+
     /// <inheritdoc/>
     public void MarkUsed() => Volatile.Write(ref usedAt, host.Idle.UseTime);
 

@@ -185,8 +185,8 @@ internal sealed class NameHost(NameService service, NameClaims claims)
     {
         bool isLeftEmpty = name is StatefulActivation stateful && await stateful.CloseAsync().ConfigureAwait(false);
         bool isRestarted = mail is { Messages: > 0 } && await TryRestartAsync(name, mail).ConfigureAwait(false);
-        if (!isRestarted && name.MovesAtEnd && !name.Session!.IsLost)
-            name.MovedTo = await handover.MoveAsync(name, mail?.Messages ?? 0).ConfigureAwait(false);
+        if (!isRestarted)
+            await MoveAsync(name, mail?.Messages ?? 0).ConfigureAwait(false);
 
         // If the claim has moved although no node confirmed it, it has another revision. Then this release does not
         // remove it.
@@ -198,6 +198,13 @@ internal sealed class NameHost(NameService service, NameClaims claims)
         name.Session!.Detach(name);
         Forget(name);
         mail?.Open(name.MovedTo);
+    }
+
+    /// <summary>Hands a name over to another node, if it is to move and has not done so.</summary>
+    public async ValueTask MoveAsync(Activation name, int mail)
+    {
+        if (name.MovesAtEnd && name.MovedTo is null && !name.Session!.IsLost)
+            name.MovedTo = await handover.MoveAsync(name, mail).ConfigureAwait(false);
     }
 
     private bool Refuses(StartNameRequest request, string? from)
@@ -269,6 +276,8 @@ internal sealed class NameHost(NameService service, NameClaims claims)
         // The string of the declaration is in memory anyway. The string of the frame would stay as long as the name.
         ProcessDeclaration? declaration = Runtime.Declarations.Find(request.Class);
         request.Class = declaration?.Name ?? request.Class;
+        if (request.MovesFrom == 0)
+            request.Handover = null;
         return declaration is { Info.HasRecord: true }
             ? new StatefulActivation(this, request, declaration)
             : new Activation(this, request);

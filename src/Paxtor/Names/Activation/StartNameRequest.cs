@@ -47,6 +47,12 @@ internal sealed record StartNameRequest
     public long MovesFrom { get; init; }
 
     /// <summary>
+    /// What the last process has left for the next. Only a move proves that no other has run in between. Until a
+    /// process takes it, it follows further moves.
+    /// </summary>
+    public byte[]? Handover { get; set; }
+
+    /// <summary>
     /// Whether the reply to a move is sent only when the process has started. Then a node that cannot start the process
     /// is noticed.
     /// </summary>

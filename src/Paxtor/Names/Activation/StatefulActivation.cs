@@ -90,7 +90,9 @@ internal sealed class StatefulActivation(NameHost host, StartNameRequest request
             result.Outcome == SaveOutcome.Lost
                 ? IProcessTenure.LostReason
                 : ExitReason.Custom($"it could not determine whether its state was saved: {result.Problem}");
-        NameLogMessages.SaveEnds(Host.Log, Key, Pid, reason);
+        // Topics fail by the thousand, and report that together.
+        if (!declaration.IsBuiltIn)
+            NameLogMessages.SaveEnds(Host.Log, Key, Pid, reason);
         AskToExit(reason);
         return reason;
     }

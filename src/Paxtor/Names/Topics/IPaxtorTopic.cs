@@ -1,5 +1,8 @@
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace Paxtor;
 
@@ -85,16 +88,22 @@ public interface IPaxtorTopic<T>
 /// Implemented by virtual actors that subscribe to a topic with <see cref="IPaxtorTopic{T}.AddSubscriberAsync"/>.
 /// </summary>
 /// <remarks>
-/// The handler receives one message of a topic at a time, in the publisher's trace, but without its request context or
-/// call filters. If the actor is killed, or its node crashes or loses its session, up to 256 messages in flight become
-/// a gap. If the topic's node fails, the gap arrives with the next message, or within about a minute.
+/// <para>The handler receives one message of a topic at a time, in the publisher's trace, but without its request
+/// context or call filters.</para>
+/// <para>A message whose handler did not finish is followed by a gap. That includes a handler that returns after its
+/// token was cancelled, and one that runs for over a second while both its actor and the topic move. If the actor's
+/// node crashes, up to 256 messages in flight become a gap. If the topic's node fails, the gap arrives with the next
+/// message, or within about a minute.</para>
+/// <para>A gap whose handler did not finish is repeated, at most 5 s apart. After ten attempts, it is dropped with a
+/// logged error as soon as a later message waits. It is not repeated if the handler failed by reading its
+/// <see cref="PaxtorTopicMessage{T}.Value"/>.</para>
 /// </remarks>
 /// <typeparam name="T">The message type.</typeparam>
 public interface IPaxtorTopicHandler<T>
 {
     /// <summary>
-    /// Handles a message or a gap. If it throws, the actor exits, and the next activation continues with the next
-    /// message.
+    /// Handles a message or a gap. If it throws, the actor exits, and the next activation receives a gap, and then the
+    /// next message.
     /// </summary>
     /// <param name="message">The message or gap.</param>
     /// <param name="cancellationToken">Cancelled when the actor must exit, as for a call.</param>
@@ -102,17 +111,42 @@ public interface IPaxtorTopicHandler<T>
 }
 
 /// <summary>A message of a topic, or a gap in its messages.</summary>
+/// <remarks>System.Text.Json writes a gap with the default of <typeparamref name="T"/> as its value.</remarks>
 /// <typeparam name="T">The message type.</typeparam>
-public sealed class PaxtorTopicMessage<T>
+public sealed class PaxtorTopicMessage<T> : IJsonOnSerializing, IJsonOnSerialized
 {
+    private readonly T? value;
+
+    /// <summary>
+    /// The number of serializers at work, for which a gap has a value. A converter would hide the properties from
+    /// OpenAPI and from source generation.
+    /// </summary>
+    private int serializers;
+
     /// <summary>Creates a message.</summary>
     /// <param name="key">The key of the topic.</param>
     /// <param name="value">The published value.</param>
-    public PaxtorTopicMessage(LockKey key, T value) => (Key, Value) = (key, value);
+    public PaxtorTopicMessage(LockKey key, T value)
+        : this(key, isGap: false, value) { }
 
     /// <summary>Creates a gap.</summary>
     /// <param name="key">The key of the topic.</param>
-    public PaxtorTopicMessage(LockKey key) => (Key, IsGap) = (key, true);
+    public PaxtorTopicMessage(LockKey key)
+        : this(key, isGap: true, default) { }
+
+    /// <summary>Creates a message or a gap from its JSON.</summary>
+    /// <param name="key">The key of the topic.</param>
+    /// <param name="isGap">Whether it is a gap.</param>
+    /// <param name="value">The published value. A gap ignores it.</param>
+    [JsonConstructor]
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public PaxtorTopicMessage(LockKey key, bool isGap, T? value)
+    {
+        (Key, IsGap, this.value) = (key, isGap, value);
+        // The default JsonElement cannot be written.
+        if (isGap)
+            this.value = typeof(T) == typeof(JsonElement) ? (T)(object)JsonElement.Parse("null") : default;
+    }
 
     /// <summary>The key of the topic.</summary>
     public LockKey Key { get; }
@@ -123,15 +157,28 @@ public sealed class PaxtorTopicMessage<T>
 
     /// <summary>The published value. All subscribers on a node share the instance, so do not modify it.</summary>
     /// <exception cref="InvalidOperationException">This is a gap.</exception>
-    public T? Value =>
-        IsGap
-            ? throw new InvalidOperationException(
+    public T? Value
+    {
+        get
+        {
+            if (!IsGap || Volatile.Read(ref serializers) > 0)
+                return value;
+            Misuse = new InvalidOperationException(
                 $"Messages of the topic {Key} may have been missed here. Check IsGap before you read Value."
-            )
-            : field;
+            );
+            throw Misuse;
+        }
+    }
+
+    /// <summary>What <see cref="Value"/> has thrown last.</summary>
+    internal InvalidOperationException? Misuse { get; private set; }
 
     internal ActivityContext Trace { get; init; }
 
     /// <inheritdoc/>
     public override string ToString() => IsGap ? "(gap)" : $"{Value}";
+
+    void IJsonOnSerializing.OnSerializing() => Interlocked.Increment(ref serializers);
+
+    void IJsonOnSerialized.OnSerialized() => Interlocked.Decrement(ref serializers);
 }

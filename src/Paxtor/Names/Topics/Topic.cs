@@ -51,7 +51,7 @@ internal sealed class Topic<T> : IPaxtorTopic<T>
     )
     {
         NameService service = await names.StartedAsync(cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
-        TopicRetries retries = new(service, Name, service.Node);
+        using TopicRetries retries = new(service, Name, service.Node);
         while (true)
         {
             ObjectDisposedException.ThrowIf(service.Runtime.IsAborted, typeof(INames));
@@ -74,7 +74,9 @@ internal sealed class Topic<T> : IPaxtorTopic<T>
                             or ProcessStartException
                 )
             {
-                await retries.PauseAsync(e, cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
+                await retries
+                    .PauseAsync(e.Message, TimeSpan.Zero, cancellationToken)
+                    .ConfigureAwait(OwnContext.IsCurrent);
             }
         }
     }

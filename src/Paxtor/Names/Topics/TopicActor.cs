@@ -26,9 +26,10 @@ internal interface ITopicActor
 /// <see cref="TopicFeed{T}"/> of each node that has subscribers.
 /// </summary>
 /// <remarks>
-/// A graceful exit saves all positions and the unread messages, and the next start removes them again. So a start that
-/// finds none follows a crash. It begins a new epoch, which every subscriber sees as a gap. The state is raw bytes,
-/// since the application's serializer may know only its own types.
+/// A move hands all positions and the unread messages to the successor, along with the claim. Any other graceful exit
+/// saves them, and the next start removes them again. So a start that gets none follows a crash. It begins a new epoch,
+/// which every subscriber sees as a gap. The state is raw bytes, since the application's serializer may know only its
+/// own types.
 /// </remarks>
 [Process(Class, FullyInterleaved = true)]
 internal sealed class TopicActor(ProcessContext context)
@@ -55,7 +56,7 @@ internal sealed class TopicActor(ProcessContext context)
     private static readonly ReminderChange WakeUp = ReminderChange.Set("wake", Schedule.Every(TimeSpan.FromMinutes(1)));
 
     /// <summary>How long an exit waits to learn how far the subscribed actors have come.</summary>
-    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(2);
+    public static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>
     /// The pause between rounds of offers, per actor. Without it, the offers for one message would hold up the next
@@ -93,6 +94,9 @@ internal sealed class TopicActor(ProcessContext context)
     public async ValueTask OnStartAsync(CancellationToken cancellationToken)
     {
         TopicStateProto saved = TopicStateProto.Read(State.TakeValue().GetValueOrDefault().Span);
+        bool storeHasPositions = !saved.Last.IsEmpty || saved.IsSettled;
+        if (Name.TakeHandover() is { } handed)
+            saved = TopicStateProto.Read(handed);
         TopicBatchProto last = TopicBatchProto.Read(saved.Last);
         unread = saved.Last.IsEmpty ? null : TopicPosition.Read(last.After);
         log.Append(unread ?? new(Name.Token, 0), last.Items.Select(static i => (i.ToArray(), i.Length + ItemOverhead)));
@@ -103,7 +107,8 @@ internal sealed class TopicActor(ProcessContext context)
             );
         isLoaded = true;
         cell.StartTimer(OnTickAsync, Tick, Tick, keepAlive: false);
-        await SaveAsync().ConfigureAwait(true);
+        if (storeHasPositions)
+            await SaveAsync().ConfigureAwait(true);
         WakeSubscribers();
     }
 
@@ -156,6 +161,7 @@ internal sealed class TopicActor(ProcessContext context)
             if (subscriberBytes + actor.Length + SubscriberOverhead > TopicLimits.SubscriberBytes)
                 return false;
             Add(actor, new(log.Head, log.Head));
+            changes++;
         }
         else if (!isSubscribed && subscribers.Remove(new LockKey(actor), out TopicSubscriber? removed))
         {
@@ -203,8 +209,19 @@ internal sealed class TopicActor(ProcessContext context)
         new TopicStateProto { Last = isSettled ? [] : NextBatch(ref from, int.MaxValue), IsSettled = isSettled }.Write(
             writer
         );
+        // The successor takes the subscriptions for stored.
+        if (savedChanges == changes && await Name.TryHandOverAsync(writer.Written.ToArray()).ConfigureAwait(true))
+            return;
         ReminderChange wake = subscribers.Count == 0 || IsDelivering ? WakeUp : ReminderChange.Forget(WakeUp.Name);
-        await State.SaveWithRemindersAsync(writer.WrittenMemory, [wake]).ConfigureAwait(true);
+        try
+        {
+            await State.SaveWithRemindersAsync(writer.WrittenMemory, [wake]).ConfigureAwait(true);
+        }
+        catch (PaxtorException e)
+        {
+            // Either the handover has succeeded late, or the subscribers get a gap, which their nodes log.
+            TopicTelemetry.NotSaved(Name.Host.Log, e, Name.Key);
+        }
     }
 
     private void Add(ReadOnlySpan<byte> actor, TopicProgress progress)
@@ -212,7 +229,6 @@ internal sealed class TopicActor(ProcessContext context)
         LockKey key = new(actor.ToArray());
         subscribers.Add(key, new TopicSubscriber(cell, log, key) { Progress = progress });
         subscriberBytes += actor.Length + SubscriberOverhead;
-        changes++;
     }
 
     private async Task SaveAsync()

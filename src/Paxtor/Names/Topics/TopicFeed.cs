@@ -14,6 +14,9 @@ namespace Paxtor.Names;
 /// <param name="floor">The earliest position from which it can serve a new reader.</param>
 internal sealed class TopicFeed<T>(TopicFeeds<T> feeds, Topic<T> topic, TopicPosition floor)
 {
+    /// <summary>A topic is busy with more messages than this since the last tick.</summary>
+    private const int BusyMessages = 10;
+
     /// <summary>How long a feed and its messages stay without a reader. Actors leave after each delivery.</summary>
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(5);
 
@@ -22,10 +25,8 @@ internal sealed class TopicFeed<T>(TopicFeeds<T> feeds, Topic<T> topic, TopicPos
     /// <summary>Weak, since a subscription that is never enumerated is never disposed either.</summary>
     private readonly HashSet<WeakReference<TopicReader<T>>> readers = [];
     private TopicPosition floor = floor;
-    private TopicPosition headAtTick;
+    private TopicPosition headAtTick = floor;
     private bool wasJoined;
-    private bool hasLoggedUnreadable;
-    private int gaps;
 
     public TopicLog<PaxtorTopicMessage<T>> Log { get; } = new(feeds.Service.Runtime, floor);
 
@@ -46,8 +47,7 @@ internal sealed class TopicFeed<T>(TopicFeeds<T> feeds, Topic<T> topic, TopicPos
     /// <summary>Counts and returns the notice for one subscriber. Thread-safe.</summary>
     public PaxtorTopicMessage<T> ReportGap()
     {
-        Interlocked.Increment(ref gaps);
-        TopicTelemetry.Gaps.Add(1);
+        feeds.Service.TopicProblems.OnGap(topic.Name);
         return new(Key);
     }
 
@@ -64,13 +64,14 @@ internal sealed class TopicFeed<T>(TopicFeeds<T> feeds, Topic<T> topic, TopicPos
         await using (timer.ConfigureAwait(true))
         {
             timer.Change(Tick, Tick);
-            TopicRetries retries = new(feeds.Service, topic.Name, Runtime.Node);
+            using TopicRetries retries = new(feeds.Service, topic.Name, Runtime.Node);
             while (!closed.IsCancellationRequested)
             {
                 try
                 {
                     // The stream has no timeout, so it would wait for a missing topic without a word.
                     await topic.Actor.GetHeadAsync(closed.Token).ConfigureAwait(true);
+                    retries.OnReached();
                     await foreach (
                         byte[] batch in topic.Actor.ReadAsync(Log.Head.Encode(), closed.Token).ConfigureAwait(true)
                     )
@@ -85,10 +86,26 @@ internal sealed class TopicFeed<T>(TopicFeeds<T> feeds, Topic<T> topic, TopicPos
                 {
                     if (e is CallInterruptedException)
                         retries.Reset();
-                    await retries.PauseAsync(e, closed.Token).ConfigureAwait(true);
+                    await retries.PauseAsync(e.Message, Stagger(), closed.Token).ConfigureAwait(true);
                 }
             }
         }
+    }
+
+    /// <summary>
+    /// Returns how long to let others reconnect first. When a node stops, thousands of lookups at once would hold up
+    /// the moves of its topics, and the application's own calls. A busy topic does not wait, or its log could overflow.
+    /// </summary>
+    private TimeSpan Stagger()
+    {
+        lock (feeds.Gate)
+        {
+            if (Log.Head > headAtTick + BusyMessages)
+                return TimeSpan.Zero;
+        }
+
+        TimeSpan wait = TimeSpan.FromMilliseconds(feeds.Service.TopicProblems.Interrupted);
+        return wait < Tick ? wait : Tick;
     }
 
     private PaxtorTopicMessage<T> Decode(ReadOnlySpan<byte> bytes)
@@ -105,17 +122,13 @@ internal sealed class TopicFeed<T>(TopicFeeds<T> feeds, Topic<T> topic, TopicPos
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            if (!Interlocked.Exchange(ref hasLoggedUnreadable, true))
-                TopicTelemetry.Unreadable(feeds.Service.Log, e, topic.Name, typeof(T));
+            feeds.Service.TopicProblems.OnUnreadable(topic.Name, typeof(T), e);
             return new(Key);
         }
     }
 
     private void OnTick()
     {
-        Volatile.Write(ref hasLoggedUnreadable, false);
-        if (Interlocked.Exchange(ref gaps, 0) is > 0 and int count)
-            TopicTelemetry.Missed(feeds.Service.Log, topic.Name, count);
         lock (feeds.Gate)
         {
             readers.RemoveWhere(static r => !r.TryGetTarget(out _));

@@ -7,13 +7,19 @@ namespace Paxtor.Names;
 /// Puts the messages of one topic into the mailbox of one activation. It knows exactly how far that has come, also when
 /// the topic has lost a reply. On the context of the <see cref="TopicRelay"/>.
 /// </summary>
+/// <remarks>
+/// A message counts as offered when its handler begins, and as handled only when that has finished. Whatever prevents
+/// this leaves the progress uncertain, which the next activation gets as a gap.
+/// </remarks>
 internal abstract class TopicInbox(ProcessCell actor)
 {
-    private Task<TopicProgress>? last;
     private CancellationTokenSource? offer;
     private long usedAt;
 
     public ProcessCell Actor => actor;
+
+    /// <summary>Completes when all offers so far are answered.</summary>
+    public Task Answered { get; private set; } = Task.CompletedTask;
 
     public bool IsStale =>
         offer is null && (actor.Phase == ProcessPhase.Dead || actor.Time.GetElapsedTime(usedAt) > TopicRelay.Memory);
@@ -23,35 +29,32 @@ internal abstract class TopicInbox(ProcessCell actor)
     /// <param name="known">The progress as the topic knows it.</param>
     /// <param name="upTo">The position at which to stop.</param>
     /// <param name="cancellationToken">Stops earlier, without an exception.</param>
-    public Task<TopicProgress> DeliverAsync(
+    /// <returns>Null if the actor has exited, and was given nothing.</returns>
+    public Task<TopicProgress?> DeliverAsync(
         TopicProgress known,
         TopicPosition upTo,
         CancellationToken cancellationToken
     )
     {
-        return last = FollowAsync(last);
+        Task<TopicProgress?> answer = FollowAsync(Answered);
+        Answered = answer;
+        return answer;
 
-        async Task<TopicProgress> FollowAsync(Task<TopicProgress>? earlier)
+        async Task<TopicProgress?> FollowAsync(Task earlier)
         {
-            using CancellationTokenSource own = CancellationTokenSource.CreateLinkedTokenSource(
-                cancellationToken,
-                actor.Stopping
-            );
+            using CancellationTokenSource own = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             offer = own;
-            TopicProgress reached = earlier is null ? known : await earlier.ConfigureAwait(true);
-            // The topic is ahead if it was idle, or the actor was unsubscribed for a while.
-            reached = await PostAsync(reached.Handled < known.Handled ? known : reached, upTo, own.Token)
-                .ConfigureAwait(true);
+            await earlier.ConfigureAwait(true);
+            TopicProgress? reached = await PostAsync(known, upTo, own.Token).ConfigureAwait(true);
             (offer, usedAt) = (offer == own ? null : offer, actor.Time.GetTimestamp());
             return reached;
         }
     }
 
-    /// <summary>A cancellation ends it at once, since the running handler may be waiting for the topic.</summary>
-    protected abstract Task<TopicProgress> PostAsync(
-        TopicProgress from,
+    protected abstract Task<TopicProgress?> PostAsync(
+        TopicProgress known,
         TopicPosition upTo,
-        CancellationToken cancellationToken
+        CancellationToken withdrawn
     );
 }
 
@@ -60,24 +63,34 @@ internal sealed class TopicInbox<T>(TopicFeeds<T> feeds, ProcessCell actor, Lock
     /// <summary>How long messages of the topic are handled in a row while others wait in the mailbox.</summary>
     private static readonly TimeSpan Slice = TimeSpan.FromMilliseconds(5);
 
+    /// <summary>The reader of the last offer. Its lock guards it, since the actor reads it on another thread.</summary>
+    private TopicReader<T>? reader;
     private Task posted = Task.CompletedTask;
 
-    protected override async Task<TopicProgress> PostAsync(
-        TopicProgress from,
+    protected override async Task<TopicProgress?> PostAsync(
+        TopicProgress known,
         TopicPosition upTo,
-        CancellationToken cancellationToken
+        CancellationToken withdrawn
     )
     {
-        using TopicReader<T> reader = new(feeds, key, from);
+        // The topic is ahead if it was idle, or the actor was unsubscribed for a while.
+        if (reader is null || Progress.Handled < known.Handled)
+            reader = new(feeds, key, known);
+        using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(withdrawn, Actor.Stopping);
+        Delivery? delivery = null;
         try
         {
             while (true)
             {
-                await posted.WaitAsync(cancellationToken).ConfigureAwait(true);
-                if (!(reader.Progress.Handled < upTo) || cancellationToken.IsCancellationRequested)
+                await posted.WaitAsync(stop.Token).ConfigureAwait(true);
+                if (
+                    !(reader.Progress.Handled < upTo)
+                    || Actor.Stopping.IsCancellationRequested
+                    || withdrawn.IsCancellationRequested
+                )
                     break;
-                await reader.WaitAsync(cancellationToken).ConfigureAwait(true);
-                Delivery delivery = new(feeds.Name, reader, upTo, cancellationToken);
+                await reader.WaitAsync(stop.Token).ConfigureAwait(true);
+                delivery = new(feeds.Name, reader, upTo, stop.Token);
                 if (Actor.Post(delivery) != PostResult.Accepted)
                     break;
                 posted = delivery.Done.Task;
@@ -86,19 +99,48 @@ internal sealed class TopicInbox<T>(TopicFeeds<T> feeds, ProcessCell actor, Lock
         catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
         {
             // The actor, the topic or the node is stopping. The rest is offered again.
+            await WaitForHandlerAsync(withdrawn).ConfigureAwait(true);
         }
 
-        // A lost name or a kill cuts the handler short, as a crash does: the offer becomes a gap.
-        bool isLost = Actor.ClusterName is { IsHeld: false } || Actor.ExitReason == IProcessTenure.LostReason;
-        bool isCut = isLost || Actor.ExitReason?.Kind == ExitKind.Killed;
         lock (reader)
-            return isCut ? reader.Progress with { Handled = from.Handled } : reader.Progress;
+        {
+            reader.Dispose();
+            bool hasNews = reader.Progress != known || delivery is { HasBegun: true };
+            return hasNews || Actor.Phase < ProcessPhase.Exiting ? reader.Progress : null;
+        }
     }
 
-    private sealed class Delivery(string name, TopicReader<T> reader, TopicPosition upTo, CancellationToken withdrawn)
+    private TopicProgress Progress
+    {
+        get
+        {
+            lock (reader!)
+                return reader.Progress;
+        }
+    }
+
+    /// <summary>
+    /// Waits for the outcome of a running handler, which saves a gap. The wait is limited if the topic is exiting,
+    /// since the handler may be waiting for it, and if the actor has lost its claim, since its successor can start.
+    /// </summary>
+    private async Task WaitForHandlerAsync(CancellationToken withdrawn)
+    {
+        TimeSpan patience = (TopicActor.StopTimeout + feeds.Service.Loop.StallAllowance) / 2;
+        while (Progress.IsUncertain && !posted.IsCompleted)
+        {
+            await Task.WhenAny(posted, Task.Delay(patience, Actor.Time, CancellationToken.None)).ConfigureAwait(true);
+            if (withdrawn.IsCancellationRequested || Actor.ClusterName is { IsHeld: false })
+                return;
+        }
+    }
+
+    private sealed class Delivery(string name, TopicReader<T> reader, TopicPosition upTo, CancellationToken stopped)
         : HandlerMessage
     {
         public TaskCompletionSource Done { get; } = new();
+
+        /// <summary>Whether the actor was given anything. A gap that fails again changes no position.</summary>
+        public bool HasBegun { get; private set; }
 
         public override bool IsLimited => false;
 
@@ -110,7 +152,11 @@ internal sealed class TopicInbox<T>(TopicFeeds<T> feeds, ProcessCell actor, Lock
             long begun = cell.Time.GetTimestamp();
             while (cell is { Phase: ProcessPhase.Running, ClusterName.IsHeld: true } && Take() is { } message)
             {
-                await HandleAsync(cell, message, token.Token).ConfigureAwait(OwnContext.IsCurrent);
+                bool hasFinished = await HandleAsync(cell, message, token.Token).ConfigureAwait(OwnContext.IsCurrent);
+                if (!hasFinished)
+                    break;
+                lock (reader)
+                    reader.MarkHandled();
                 // Each message of a reentrant class needs a call chain of its own.
                 if (cell.Kind.IsReentrant || (cell.Waiting > 0 && cell.Time.GetElapsedTime(begun) > Slice))
                     break;
@@ -123,15 +169,20 @@ internal sealed class TopicInbox<T>(TopicFeeds<T> feeds, ProcessCell actor, Lock
         private PaxtorTopicMessage<T>? Take()
         {
             lock (reader)
-                return
-                    !withdrawn.IsCancellationRequested
-                    && reader.Progress.Handled < upTo
-                    && reader.TryRead(out PaxtorTopicMessage<T>? next)
-                    ? next
-                    : null;
+            {
+                if (stopped.IsCancellationRequested || !(reader.Progress.Handled < upTo))
+                    return null;
+                HasBegun |= reader.TryRead(out PaxtorTopicMessage<T>? next);
+                return next;
+            }
         }
 
-        private async ValueTask HandleAsync(ProcessCell cell, PaxtorTopicMessage<T> message, CancellationToken token)
+        /// <returns>Whether the handler has finished. If not, the actor is exiting.</returns>
+        private async ValueTask<bool> HandleAsync(
+            ProcessCell cell,
+            PaxtorTopicMessage<T> message,
+            CancellationToken token
+        )
         {
             MessageTrace? trace = message.Trace == default ? null : new(message.Trace);
             trace?.Begin(name, ActivityKind.Consumer);
@@ -140,6 +191,9 @@ internal sealed class TopicInbox<T>(TopicFeeds<T> feeds, ProcessCell actor, Lock
                 await ((IPaxtorTopicHandler<T>)cell.Target!)
                     .OnTopicMessageAsync(message, token)
                     .ConfigureAwait(OwnContext.IsCurrent);
+                trace?.End();
+                // It may have returned early because of its token.
+                return !token.IsCancellationRequested || cell.Extras.HasChosenExit;
             }
 #pragma warning disable CA1031 // The actor exits with it, before it can be given the next message.
             catch (Exception e)
@@ -148,11 +202,11 @@ internal sealed class TopicInbox<T>(TopicFeeds<T> feeds, ProcessCell actor, Lock
                 trace?.End(e);
                 if (cell.Phase < ProcessPhase.Exiting)
                     cell.Fault(e);
-                else
+                else if (e is not OperationCanceledException)
                     ProcessLogMessages.EndThrew(cell.Runtime.Log, e, cell.Pid, cell.Kind.Name);
+                // A handler that never checks IsGap would fail at each repetition of the gap.
+                return e == message.Misuse;
             }
-
-            trace?.End();
         }
     }
 }

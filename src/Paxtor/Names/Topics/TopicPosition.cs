@@ -26,7 +26,7 @@ internal readonly record struct TopicPosition(long Epoch, long Number)
 }
 
 /// <summary>How far a subscribed actor has come.</summary>
-/// <param name="Handled">It has got each message up to here, or a gap in its place.</param>
+/// <param name="Handled">Its handler has finished each message up to here, or a gap in its place.</param>
 /// <param name="Offered">It may have got the messages up to here. So they must not be delivered again.</param>
 internal readonly record struct TopicProgress(TopicPosition Handled, TopicPosition Offered)
 {

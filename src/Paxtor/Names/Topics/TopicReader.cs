@@ -47,9 +47,14 @@ internal sealed class TopicReader<T>(TopicFeeds<T> feeds, LockKey key, TopicProg
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 if (TryRead(out PaxtorTopicMessage<T>? message))
+                {
+                    MarkHandled();
                     yield return message;
+                }
                 else
+                {
                     await WaitAsync(cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
+                }
             }
         }
         finally
@@ -59,21 +64,26 @@ internal sealed class TopicReader<T>(TopicFeeds<T> feeds, LockKey key, TopicProg
         }
     }
 
+    /// <summary>Takes the next message, or a gap unless the last one was marked as handled.</summary>
     public bool TryRead([NotNullWhen(true)] out PaxtorTopicMessage<T>? message)
     {
         message = null;
         TopicPosition position = progress.Offered;
         if (feed is null || !(progress.IsUncertain || feed.Log.TryRead(ref position, out message)))
             return false;
-        progress = new(position, position);
+        progress = progress with { Offered = position };
         if (message is not { IsGap: false })
             message = feed.ReportGap();
         return true;
     }
 
+    public void MarkHandled() => progress = progress with { Handled = progress.Offered };
+
+    /// <summary>Leaves its feed, until it joins or waits again.</summary>
     public void Dispose()
     {
         lock (feeds.Gate)
             feed?.Leave(this);
+        feed = null;
     }
 }

@@ -28,7 +28,7 @@ internal interface ITopicRelay
 /// positions.
 /// </summary>
 [Process(DeclaredTopic.Relay)]
-internal sealed class TopicRelay(ProcessContext context) : ITopicRelay, IProcessStart
+internal sealed class TopicRelay(ProcessContext context) : ITopicRelay, IProcessStart, IExitHandler
 {
     /// <summary>How long it remembers the progress of an actor at least, in case the reply is lost.</summary>
     public static readonly TimeSpan Memory = TimeSpan.FromMinutes(10);
@@ -39,7 +39,19 @@ internal sealed class TopicRelay(ProcessContext context) : ITopicRelay, IProcess
     public ValueTask OnStartAsync(CancellationToken cancellationToken)
     {
         context.StartTimer(ForgetAsync, Memory / 10, Memory / 10);
+        context.TrapExits = true;
         return default;
+    }
+
+    /// <summary>
+    /// Stays during a shutdown until the running handlers have finished. If a topic could not withdraw its offers
+    /// meanwhile, it would have to count all their messages as lost.
+    /// </summary>
+    public async ValueTask OnExitAsync(Pid from, ExitReason reason)
+    {
+        await Task.WhenAll(inboxes.Values.SelectMany(static all => all.Values).Select(static i => i.Answered))
+            .ConfigureAwait(true);
+        context.Exit(reason);
     }
 
     public ValueTask WithdrawAsync(byte[] topic)
@@ -67,11 +79,10 @@ internal sealed class TopicRelay(ProcessContext context) : ITopicRelay, IProcess
             all.Add(actor, inbox = FeedsOf(name.Parts[0].As<string>()).CreateInbox(cell, name.Parts[2]));
         }
 
-        TopicProgress known = TopicProgress.Read(progress);
-        TopicProgress reached = await inbox
-            .DeliverAsync(known, TopicPosition.Read(upTo), cancellationToken)
+        TopicProgress? reached = await inbox
+            .DeliverAsync(TopicProgress.Read(progress), TopicPosition.Read(upTo), cancellationToken)
             .ConfigureAwait(true);
-        return reached == known && inbox.Actor.Phase >= ProcessPhase.Exiting ? null : reached.Encode();
+        return reached?.Encode();
     }
 
     private ValueTask ForgetAsync()

@@ -11,6 +11,9 @@ namespace Paxtor.Names;
 /// <param name="actor">The name of the subscribed actor: its class and its key.</param>
 internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, LockKey actor)
 {
+    /// <summary>How often a gap whose handler fails is offered while later messages wait behind it.</summary>
+    private const int GapAttempts = 10;
+
     private readonly CancellationTokenSource cancelled = new();
     private readonly LockKey name = topic.ClusterName!.Key;
     private readonly NamedProcessSpec spec = SpecOf(topic.Runtime, actor.Parts[0].As<string>(), actor.Parts[1]);
@@ -18,6 +21,7 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
     /// <summary>The only activation that may have got the uncertain messages, and since when.</summary>
     private (Pid Pid, long At) offered;
     private TopicPosition goal;
+    private int failedGaps;
 
     public TopicProgress Progress { get; set; }
 
@@ -58,36 +62,55 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
     private async Task DeliverAsync()
     {
         NameService service = (NameService)topic.Runtime.ClusterNames!;
-        TopicRetries retries = new(service, name, actor);
+        using TopicRetries retries = new(service, name, actor);
         while (Progress.Handled < goal && topic.Phase < ProcessPhase.Exiting && !cancelled.IsCancellationRequested)
         {
             // The connection to a dead node may seem open, and what is offered through it counts as lost.
             if (service.Cache.Find(spec) is { } last && service.Members.OwnerOf(last) is not { HasLeft: false })
                 service.Cache.Drop(spec, last);
+            // Only a reply shows that an interruption is over, and that to a full offer can take long.
+            int count = retries.Failures > 0 ? 1 : TopicLimits.Offer;
             try
             {
                 await service
-                    .Public.DeliverAsync(spec, static (pid, s) => s.OfferAsync(pid), this, cancelled.Token)
+                    .Public.DeliverAsync(
+                        spec,
+                        static (pid, s) => s.Self.OfferAsync(pid, s.Count),
+                        (Self: this, Count: count),
+                        cancelled.Token
+                    )
                     .ConfigureAwait(true);
-                retries.Reset();
+                AbandonGapIfBlocking(service);
+                if (failedGaps == 0)
+                    retries.Reset();
+                else
+                    await retries
+                        .PauseAsync("Its handler fails at a gap.", TimeSpan.Zero, topic.Stopping)
+                        .ConfigureAwait(true);
             }
             catch (Exception e) when (TopicRetries.IsExpected(e))
             {
-                await retries.PauseAsync(e, topic.Stopping).ConfigureAwait(true);
+                await retries.PauseAsync(e.Message, TimeSpan.Zero, topic.Stopping).ConfigureAwait(true);
             }
         }
     }
 
-    private async ValueTask<bool> OfferAsync(Pid pid)
+    private void AbandonGapIfBlocking(NameService service)
+    {
+        if (failedGaps < GapAttempts || !(Progress.Offered < log.Head))
+            return;
+        TopicTelemetry.GapAbandoned(service.Log, actor, name, failedGaps);
+        Progress = Progress with { Handled = Progress.Offered };
+        failedGaps = 0;
+    }
+
+    private async ValueTask<bool> OfferAsync(Pid pid, int count)
     {
         if (topic.Phase >= ProcessPhase.Exiting)
             return false;
         TopicProgress before = Progress;
         if (!before.IsUncertain)
-            Progress = before with
-            {
-                Offered = TopicPosition.Min(log.SkipGap(before.Handled) + TopicLimits.Offer, log.Head),
-            };
+            Progress = before with { Offered = TopicPosition.Min(log.SkipGap(before.Handled) + count, log.Head) };
         offered =
             !before.IsUncertain ? (pid, topic.Time.GetTimestamp())
             : offered.Pid == pid && topic.Time.GetElapsedTime(offered.At) < TopicRelay.Memory / 2 ? offered
@@ -110,6 +133,8 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
             // The exit must not wait for a search for the actor.
             if (topic.Phase >= ProcessPhase.Exiting)
                 return false;
+            if (e is ContractException)
+                throw new ContractException($"{e.Message} Check that {pid.Node} calls AddPaxtorTopic.", e);
             throw;
         }
         finally
@@ -117,6 +142,7 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
             OffersOn = null;
         }
 
+        failedGaps = before.IsUncertain && Progress == before ? failedGaps + 1 : 0;
         // As in TopicActor.ReadAsync.
         if (Progress.Offered > log.Head)
             log.Append(new(Progress.Offered.Epoch + 1, 0));

@@ -32,14 +32,22 @@ internal static partial class TopicTelemetry
         EventId = 390,
         Level = LogLevel.Warning,
         Message = "The topic {Topic} has not reached {Subscriber} in {Attempts} attempts, which continue: {Reason} "
-            + "If a subscribed actor is running, check that its node calls AddPaxtorTopic."
+            + "Interrupted subscriptions on this node: {Count}."
     )]
-    public static partial void Retries(ILogger log, LockKey topic, object subscriber, int attempts, string reason);
+    public static partial void Retries(
+        ILogger log,
+        LockKey topic,
+        object subscriber,
+        int attempts,
+        string reason,
+        int count
+    );
 
     [LoggerMessage(
         EventId = 391,
         Level = LogLevel.Warning,
-        Message = "Subscribers of the topic {Topic} were told of {Count} gaps: a node has failed, or they are too slow."
+        Message = "Subscribers of topics such as {Topic} were told of {Count} gaps: a node has failed, a handler has "
+            + "not finished, or they are too slow."
     )]
     public static partial void Missed(ILogger log, LockKey topic, int count);
 
@@ -53,4 +61,15 @@ internal static partial class TopicTelemetry
 
     [LoggerMessage(EventId = 393, Level = LogLevel.Debug, Message = "The topic {Topic} could not withdraw its offers.")]
     public static partial void NotWithdrawn(ILogger log, Exception error, LockKey topic);
+
+    [LoggerMessage(
+        EventId = 394,
+        Level = LogLevel.Error,
+        Message = "The actor {Subscriber} has failed to handle a gap of the topic {Topic} {Attempts} times, and "
+            + "continues without it, because later messages are waiting. Its data may be out of date."
+    )]
+    public static partial void GapAbandoned(ILogger log, LockKey subscriber, LockKey topic, int attempts);
+
+    [LoggerMessage(EventId = 395, Level = LogLevel.Debug, Message = "The topic {Topic} could not save its positions.")]
+    public static partial void NotSaved(ILogger log, Exception error, LockKey topic);
 }

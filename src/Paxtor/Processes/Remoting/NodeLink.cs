@@ -306,6 +306,7 @@ internal sealed class NodeLink : LoopItem
             MoveWaiting(unsent);
         }
 
+        remoting.Unreachable.Forget(this);
         NotifyUnsent(unsent);
         Flush();
     }
@@ -395,9 +396,23 @@ internal sealed class NodeLink : LoopItem
 
         Dialer.Stop();
         EndConnection(LinkState.Closed, buffer.Sent, "This node is stopping.");
+        remoting.Unreachable.Forget(this);
     }
 
     public bool IsConnecting => state == LinkState.Connecting;
+
+    /// <summary>Connects although no frame waits.</summary>
+    public void Connect()
+    {
+        lock (gate)
+        {
+            if (state != LinkState.Idle)
+                return;
+            state = LinkState.Connecting;
+        }
+
+        Dialer.Connect();
+    }
 
     /// <summary>Fails the frames that wait for a connection.</summary>
     public void Abandon(string reason)
@@ -413,6 +428,7 @@ internal sealed class NodeLink : LoopItem
         }
 
         Dialer.CloseIfOwned();
+        remoting.Unreachable.OnFailure(this, reason);
         Fail(left, new NodeUnreachableException(reason));
     }
 

@@ -81,6 +81,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
         this.listens = listens;
         this.log = log;
         self = new Pid(runtime.Node, runtime.Incarnation, 0);
+        Unreachable = new UnreachableHosts(this, log);
         pools = new RequestPools(this);
         Requests = new RequestTable(options.MaxRequests);
         loop.AtEndOfTurn(Flush);
@@ -116,6 +117,8 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
 
     /// <summary>The links for whose connection a message waits. On the loop.</summary>
     public HashSet<NodeLink> Connecting { get; } = [];
+
+    public UnreachableHosts Unreachable { get; }
 
     public RequestTable Requests { get; }
 

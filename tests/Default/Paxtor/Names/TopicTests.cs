@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Threading.Channels;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Paxtor.Names;
 using Paxtor.Testing;
 
@@ -126,9 +127,15 @@ public sealed class TopicTests : IAsyncDisposable
         await host.Names.GetTopic<string>(1).AddSubscriberAsync<IEar>((id, 0));
         await host.Names.GetTopic<string>(1).PublishAsync("kept");
         await log.UntilAsync("has not reached (\"ear\"");
+        HealthCheckResult health = await CheckAsync();
+        Assert.Equal(HealthStatus.Degraded, health.Status);
+        Assert.Contains("b@test calls AddPaxtorTopic", health.Description, StringComparison.Ordinal);
         await StartAsync("c");
         await old.DisposeAsync();
         Assert.Equal("kept", await HeardAsync(0));
+        await Wait.UntilAsync(async () => (await CheckAsync()).Status == HealthStatus.Healthy);
+
+        Task<HealthCheckResult> CheckAsync() => new Paxtor.Hosting.ReadyCheck(host).CheckHealthAsync(new());
     }
 
     [Fact]

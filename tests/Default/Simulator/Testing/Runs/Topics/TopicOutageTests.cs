@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Paxtor.Names;
 using Paxtor.Processes;
 
@@ -6,22 +7,21 @@ namespace Paxtor.Testing.Tests.Runs.Topics;
 /// <summary>Faults of a subscriber's node, while the topic and the publisher keep running on another.</summary>
 public sealed class TopicOutageTests
 {
-    private readonly SimulatedCluster cluster = new(
-        new Simulation(1),
-        new()
-        {
-            Voters = 3,
-            Clients = 2,
-            Processes = new ProcessOptions().AddPaxtorTopic<string>("texts").Add<Scribe>(),
-        }
-    );
-
+    private readonly TestLog log = new(LogLevel.Warning);
+    private readonly SimulatedCluster cluster;
     private readonly SimulatedNode host;
     private readonly SimulatedNode other;
     private int scribe;
 
     public TopicOutageTests()
     {
+        SimulatedClusterOptions options = new()
+        {
+            Voters = 3,
+            Clients = 2,
+            Processes = new ProcessOptions().AddPaxtorTopic<string>("texts").Add<Scribe>(),
+        };
+        cluster = new(new Simulation(1), options) { Loggers = log };
         cluster.Start();
         Pass(5);
         (host, other) = (cluster["c1@sim"], cluster["c2@sim"]);
@@ -111,8 +111,133 @@ public sealed class TopicOutageTests
         AssertSaved("(gap) two ");
     }
 
-    private void AssertSaved(string expected) =>
-        Run(host, async () => Assert.Equal(expected, await host.Names.Get<IScribe>(scribe).ReadAsync()));
+    [Fact]
+    public void A_handler_that_throws_leaves_a_gap_and_loses_no_other_message()
+    {
+        PublishAtOnce("work 100", "2", "throw", "4", "throw");
+        AssertSaved("work 100 2 (gap) 4 (gap) ");
+    }
+
+    [Fact]
+    public void Saves_that_fail_in_an_outage_leave_a_gap()
+    {
+        Publish("one");
+        List<SimulatedNode> voters = [.. cluster.Nodes.Where(static n => n.Votes)];
+        voters.ForEach(static v => v.Kill());
+        Pass(1);
+        Publish("two");
+        Pass(3);
+        voters.ForEach(static v => v.Start());
+        Pass(30);
+        AssertSaved("one (gap) ");
+    }
+
+    [Theory]
+    [InlineData("hang", "(gap)")]
+    [InlineData("return early", "(gap)")]
+    [InlineData("work 2150", "work 2150")]
+    public void A_shutdown_leaves_a_gap_only_for_a_handler_that_it_cancels(string text, string saved)
+    {
+        PublishAtOnce(text, "next");
+        other.Leave();
+        Pass(10);
+        AssertSaved($"{saved} next ");
+    }
+
+    [Theory]
+    [InlineData("work 4000", "work 4000")]
+    [InlineData("throw later", "(gap)")]
+    public void A_topic_that_moves_during_a_handler_still_learns_its_outcome(string text, string saved)
+    {
+        PublishAtOnce(text, "next");
+        host.Leave();
+        Pass(10);
+        Run(other, async () => Assert.Equal($"{saved} next ", await other.Names.Get<IScribe>(scribe).ReadAsync()));
+    }
+
+    [Fact]
+    public void A_gap_is_repeated_with_pauses_until_its_handler_finishes()
+    {
+        PublishAtOnce("gaps fail 20 times", "throw");
+        Pass(10);
+        Assert.DoesNotContain("(gap)", Saved(), StringComparison.Ordinal);
+        Pass(60);
+        AssertSaved($"gaps fail 20 times {new string('!', 20)}(gap) ");
+    }
+
+    [Fact]
+    public void A_gap_that_keeps_failing_does_not_block_later_messages()
+    {
+        PublishAtOnce("gaps fail 20 times", "throw", "next");
+        Pass(10);
+        AssertSaved($"gaps fail 20 times {new string('!', 10)}next ");
+        Assert.Equal(1, log.CountOf("continues without it"));
+    }
+
+    [Fact]
+    public void A_handler_that_never_checks_for_gaps_gets_each_once()
+    {
+        PublishAtOnce("gaps are read", "throw");
+        Pass(10);
+        Publish("next");
+        AssertSaved("gaps are read !next ");
+    }
+
+    [Fact]
+    public void Nodes_that_cannot_reach_each_other_say_so_until_they_can()
+    {
+        _ = other.Run(async () => await (await other.Names.GetTopic<string>(1).SubscribeAsync()).CountAsync());
+        Publish("one");
+        cluster.Partition([host.Name], [other.Name]);
+        Publish("two");
+        Pass(40);
+        foreach ((SimulatedNode node, SimulatedNode peer) in new[] { (host, other), (other, host) })
+        {
+            Assert.Contains($"sim:{peer.Name}", Unreachable(node), StringComparison.Ordinal);
+            Assert.Contains("texts", node.NameService!.TopicProblems.Describe(), StringComparison.Ordinal);
+            Assert.Equal(1, log.CountOf($"of {peer.Name} at sim:{peer.Name}"));
+        }
+
+        Assert.False(log.Has("AddPaxtorTopic"), $"{log}");
+        cluster.Heal();
+        Pass(10);
+        Assert.All([host, other], static n => Assert.Null(Unreachable(n) ?? n.NameService!.TopicProblems.Describe()));
+        AssertSaved("one two ");
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void An_unreachable_host_is_forgotten_without_another_call(bool dies)
+    {
+        cluster.Partition([host.Name], [other.Name]);
+        Pass(10);
+        Task call = host.Run(() => host.Names.Get<IScribe>(scribe).ReadAsync().AsTask());
+        Pass(30);
+        Assert.IsType<NodeUnreachableException>(call.Exception?.InnerException);
+        Assert.NotNull(Unreachable(host));
+        if (dies)
+            other.Kill();
+        else
+            cluster.Heal();
+        Pass(15);
+        Assert.Null(Unreachable(host));
+    }
+
+    private static string? Unreachable(SimulatedNode node) =>
+        ((Paxtor.Processes.Remoting)node.NameService!.Remoting).Unreachable.Problem;
+
+    private void PublishAtOnce(params string[] texts) =>
+        Run(host, () => Task.WhenAll(texts.Select(t => host.Names.GetTopic<string>(1).PublishAsync(t).AsTask())));
+
+    private string Saved()
+    {
+        string saved = "";
+        Run(host, async () => saved = await host.Names.Get<IScribe>(scribe).ReadAsync());
+        return saved;
+    }
+
+    private void AssertSaved(string expected) => Assert.Equal(expected, Saved());
 
     private void Publish(string text) => Run(host, () => host.Names.GetTopic<string>(1).PublishAsync(text).AsTask());
 
@@ -139,6 +264,24 @@ public sealed class TopicOutageTests
             CancellationToken cancellationToken
         )
         {
+            if (message.IsGap)
+                await FailIfAskedAsync(message);
+            if ($"{message}".Split(' ') is ["work", string milliseconds])
+                await Task.Delay(
+                    TimeSpan.FromMilliseconds(int.Parse(milliseconds, null)),
+                    context.Time,
+                    cancellationToken
+                );
+            if ($"{message}" == "throw later")
+                await Task.Delay(TimeSpan.FromSeconds(4), context.Time, cancellationToken);
+            if ($"{message}" is "throw" or "throw later")
+                throw new InvalidOperationException("A handler fails.");
+            if ($"{message}" == "return early")
+            {
+                await Task.WhenAny(new TaskCompletionSource().Task.WaitAsync(cancellationToken));
+                return;
+            }
+
             if ($"{message}" == "hang")
                 await new TaskCompletionSource().Task.WaitAsync(cancellationToken);
             if ($"{message}" == "revoke" && ((ProcessCell)context).ClusterName is Activation name)
@@ -146,6 +289,16 @@ public sealed class TopicOutageTests
                     name.Session!.Lease
                 );
             await state.SaveAsync($"{state.Value}{message} ");
+        }
+
+        /// <summary>Saves an exclamation mark for each failure.</summary>
+        private async Task FailIfAskedAsync(PaxtorTopicMessage<string> gap)
+        {
+            string saved = state.Value ?? "";
+            if (!saved.StartsWith("gaps", StringComparison.Ordinal) || saved.Count('!') == 20)
+                return;
+            await state.SaveAsync(saved + "!");
+            throw new IOException(saved.Contains("are read", StringComparison.Ordinal) ? gap.Value : "No reload.");
         }
     }
 }

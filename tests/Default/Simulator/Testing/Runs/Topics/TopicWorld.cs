@@ -35,12 +35,15 @@ internal sealed class TopicWorld(Random random, RunCounts counts)
         counts.Add(message.IsGap ? "gaps" : "deliveries");
         if (message.IsGap)
         {
-            Check(!IsCalm, $"{name} got a gap without a fault.");
+            Check(!IsCalm || ear.MayGetGap, $"{name} got a gap without a fault.");
+            (ear.HasFailed, ear.MayGetGap) = (false, false);
             (ear.Gaps, ear.Previous) = (ear.Gaps + 1, null);
             return;
         }
 
         Line line = message.Value;
+        Check(!ear.HasFailed, $"{name} silently missed the message before {line}, since its handler failed.");
+        ear.MayGetGap = false;
         Check(
             line.Number > ear.Last.GetValueOrDefault(line.Publisher).Number,
             $"{name} got {line} again, or out of order."
@@ -56,6 +59,7 @@ internal sealed class TopicWorld(Random random, RunCounts counts)
     {
         foreach ((string name, Ear ear) in Ears)
         {
+            Check(!ear.HasFailed, $"{name} silently missed its last message, since its handler failed.");
             for (int i = 0; i < Published.Count; i++)
                 Check(ear.Knows(i, Published[i]), $"{name} silently missed the end of publisher {i}.");
             Check(
@@ -72,6 +76,11 @@ internal sealed class TopicWorld(Random random, RunCounts counts)
         public Dictionary<int, (int Number, int Gaps)> Last { get; } = [];
 
         public int Gaps { get; set; }
+
+        /// <summary>Whether its last handler has thrown, so that a gap must follow.</summary>
+        public bool HasFailed { get; set; }
+
+        public bool MayGetGap { get; set; }
 
         public Line? Previous { get; set; }
 
@@ -97,7 +106,28 @@ internal sealed class Listener(
     {
         TopicWorld world = TopicWorld.All[(seed, message.Key.As<int>())];
         world.OnMessage($"actor {number}", message);
-        switch (world.Random.Next(200))
+        TopicWorld.Ear ear = world.Ears[$"actor {number}"];
+        int gaps = ear.Gaps;
+        try
+        {
+            await ActAsync(world, ear, message, cancellationToken);
+        }
+        // A paused activation can fail after its successor has got the gap.
+        catch (Exception) when (ear.Gaps == gaps)
+        {
+            (ear.HasFailed, ear.MayGetGap) = (true, true);
+            throw;
+        }
+    }
+
+    private async Task ActAsync(
+        TopicWorld world,
+        TopicWorld.Ear ear,
+        PaxtorTopicMessage<Line> message,
+        CancellationToken cancellationToken
+    )
+    {
+        switch (world.Random.Next(message.IsGap ? 10 : 200))
         {
             case 0:
                 context.Exit();
@@ -105,13 +135,15 @@ internal sealed class Listener(
             case 1:
                 throw new InvalidOperationException("A handler fails.");
             case 2 or 3:
-                // It waits for its own topic, which may be moving.
+                // It waits for its own topic, which may be moving, and then cannot wait for the outcome.
+                ear.MayGetGap = true;
                 await names
                     .GetTopic<Line>(message.Key)
                     .AddSubscriberAsync<IListener>((seed, number), cancellationToken);
                 break;
             case < 10:
                 await context.WorkAsync(world.Random.Next(300));
+                cancellationToken.ThrowIfCancellationRequested();
                 break;
         }
     }
