@@ -80,6 +80,13 @@ public sealed class ShopContext : DbContext
     public DbSet<Invoice> Invoices => Set<Invoice>();
 }
 
+public interface IChatHistory
+{
+    Task<int> CountUnreadAsync(CancellationToken cancellationToken);
+}
+
+public sealed class ChatHub : Microsoft.AspNetCore.SignalR.Hub;
+
 public interface IRenderer
 {
     byte[] Render(int frame);
