@@ -23,6 +23,9 @@ internal sealed class NameHandover(NameService service)
     /// <summary>The number of nodes to request before the name is released without a hand-over.</summary>
     private const int MaxAsked = 3;
 
+    /// <summary>The number of requests that wait for their reply.</summary>
+    private int asking;
+
     /// <param name="name">The name.</param>
     /// <param name="mail">The number of one-way messages that its process has left.</param>
     /// <returns>The process that has the name now; null when this node still has the claim.</returns>
@@ -33,6 +36,9 @@ internal sealed class NameHandover(NameService service)
         // reply, so the start must not come before it.
         bool isAwaited = name.MovesTo is not null && mail == 0 && name.Request.StartTimeout >= TimeSpan.Zero;
         TimeSpan limit = isAwaited ? NameResolver.ReplyTimeoutOf(name.Request.StartTimeout) : HandoverTimeout;
+        // Giving up costs a save, which would only add to the queue in which a mass of moves waits.
+        if (name.Request.Handover is not null)
+            limit += TimeSpan.FromMilliseconds(asking);
         long deadline =
             service.Loop.Time.GetTimestamp() + service.Loop.Time.ToTimestamp(limit + service.Loop.StallAllowance);
         uint[] methods = service.Host.Forwarding.Of(name.Pid.Number)?.Methods ?? [];
@@ -59,6 +65,7 @@ internal sealed class NameHandover(NameService service)
                 IsLastResort = isLast || ((isForMethod || node != name.MovesTo) && service.Members.KeepsOutNames(node)),
                 Restarts = name.Request.Restart == NameRestart.Permanent ? name.Request.Restarts + 1 : 0,
             };
+            asking++;
             try
             {
                 StartNameReply reply = await service.RequestStartAsync(node, request, left).ConfigureAwait(false);
@@ -77,6 +84,10 @@ internal sealed class NameHandover(NameService service)
             {
                 service.HostedCounts.RecordFailure(node, request.Class);
                 NameLogMessages.NotMoved(service.Log, name.Key, node, e.Message);
+            }
+            finally
+            {
+                asking--;
             }
         }
 

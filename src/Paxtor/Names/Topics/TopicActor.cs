@@ -139,6 +139,8 @@ internal sealed class TopicActor(ProcessContext context)
             while (true)
             {
                 await log.WaitAsync(position, cancellationToken).ConfigureAwait(true);
+                if (cancellationToken.IsCancellationRequested)
+                    yield break;
                 yield return NextBatch(ref position, BatchBytes);
             }
         }

@@ -90,6 +90,7 @@ internal sealed class TopicInbox<T>(TopicFeeds<T> feeds, ProcessCell actor, Lock
                 )
                     break;
                 await reader.WaitAsync(stop.Token).ConfigureAwait(true);
+                stop.Token.ThrowIfCancellationRequested();
                 delivery = new(feeds.Name, reader, upTo, stop.Token);
                 if (Actor.Post(delivery) != PostResult.Accepted)
                     break;

@@ -33,6 +33,7 @@ internal sealed class TopicLog<TItem>(ProcessRuntime runtime, TopicPosition head
     private TopicPosition head = head;
     private long bytes;
     private bool isClosed;
+    private Action<object?>? stopWaiting;
 
     /// <summary>The position after the newest message.</summary>
     public TopicPosition Head
@@ -118,13 +119,15 @@ internal sealed class TopicLog<TItem>(ProcessRuntime runtime, TopicPosition head
         return TryRead(ref next, out TItem? item) && item is null ? next : position;
     }
 
-    /// <summary>Waits until there is something to read at a position.</summary>
+    /// <summary>
+    /// Waits until there is something to read at a position. A cancellation ends the wait without an exception, which
+    /// would cost more than the rest of a topic's move.
+    /// </summary>
     /// <exception cref="ObjectDisposedException">The node has stopped.</exception>
     public async ValueTask WaitAsync(TopicPosition position, CancellationToken cancellationToken)
     {
-        while (true)
+        while (!cancellationToken.IsCancellationRequested)
         {
-            cancellationToken.ThrowIfCancellationRequested();
             PendingResult<bool> waiter = new();
             ValueTask woken;
             lock (gate)
@@ -132,20 +135,16 @@ internal sealed class TopicLog<TItem>(ProcessRuntime runtime, TopicPosition head
                 if (position < head)
                     return;
                 ObjectDisposedException.ThrowIf(isClosed, typeof(INames));
-                woken = waiter.BeginUntimed(runtime, cancellationToken);
+                woken = waiter.BeginUntimed(runtime, CancellationToken.None);
                 waiters.Add(waiter);
             }
 
-            try
-            {
-                await woken.ConfigureAwait(OwnContext.IsCurrent);
-            }
-            catch (OperationCanceledException)
-            {
-                lock (gate)
-                    waiters.Remove(waiter);
-                throw;
-            }
+            CancellationTokenRegistration cancellation = cancellationToken.UnsafeRegister(
+                stopWaiting ??= StopWaiting,
+                waiter
+            );
+            await woken.ConfigureAwait(OwnContext.IsCurrent);
+            cancellation.Unregister();
         }
     }
 
@@ -155,6 +154,16 @@ internal sealed class TopicLog<TItem>(ProcessRuntime runtime, TopicPosition head
         {
             isClosed = true;
             Wake();
+        }
+    }
+
+    private void StopWaiting(object? state)
+    {
+        PendingResult<bool> waiter = (PendingResult<bool>)state!;
+        lock (gate)
+        {
+            if (waiters.Remove(waiter))
+                waiter.TrySetResult(false);
         }
     }
 

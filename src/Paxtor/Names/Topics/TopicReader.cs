@@ -28,7 +28,7 @@ internal sealed class TopicReader<T>(TopicFeeds<T> feeds, LockKey key, TopicProg
         }
     }
 
-    /// <summary>Waits until <see cref="TryRead"/> has something.</summary>
+    /// <summary>Waits until <see cref="TryRead"/> has something, or the token is cancelled.</summary>
     public ValueTask WaitAsync(CancellationToken cancellationToken) =>
         Join() is var joined && progress.IsUncertain
             ? default
