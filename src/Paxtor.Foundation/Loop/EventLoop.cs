@@ -54,7 +54,8 @@ public abstract class EventLoop
     /// </summary>
     /// <param name="item">The item, which must not be queued already.</param>
     /// <remarks>
-    /// Call it only from Paxtor's own threads, such as the log thread, and never from an application thread.
+    /// It is meant for Paxtor's own threads, such as the log thread. Under a synchronization context or a custom task
+    /// scheduler, it only queues the item.
     /// </remarks>
     public virtual void PostInline(LoopItem item) => Post(item);
 

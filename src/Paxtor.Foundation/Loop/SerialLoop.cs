@@ -87,7 +87,10 @@ public sealed class SerialLoop : EventLoop, IThreadPoolWorkItem, IDisposable
         ArgumentNullException.ThrowIfNull(item);
         if (!Push(item))
             return;
-        if (current is null)
+        // A fake clock fires timers on the thread of a test. Under its context or scheduler, .NET runs no continuation
+        // of a task inline, so the loop's async methods would resume off the loop.
+        bool isPlainThread = SynchronizationContext.Current is null && TaskScheduler.Current == TaskScheduler.Default;
+        if (current is null && isPlainThread)
             Execute();
         else
             turns.Schedule();

@@ -177,7 +177,8 @@ public sealed class TestCluster : IAsyncDisposable
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(span, TimeSpan.Zero);
         // A schedule counts from the moment at which a node has first seen it. So that must not come after the leap.
-        await SettleAsync().ConfigureAwait(false);
+        // Yielding lets the timers fire on the thread pool, as those of a real clock do, not in the test's context.
+        await SettleAsync().ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         clock.Advance(span);
         await SettleAsync().ConfigureAwait(false);
     }

@@ -201,8 +201,22 @@ public sealed class SimulatedLoop : EventLoop
         Execute(static s => ((SimulatedLoop)s!).RunQueued(), this);
     }
 
+    /// <summary>Under the scheduler of a test, .NET would resume the loop's async methods on other threads.</summary>
+    private void ExecuteOnDefaultScheduler(Action<object?> work, object? state)
+    {
+        Task inline = new(() => Execute(work, state));
+        inline.RunSynchronously(TaskScheduler.Default);
+        inline.GetAwaiter().GetResult();
+    }
+
     private void Execute(Action<object?> work, object? state)
     {
+        if (TaskScheduler.Current != TaskScheduler.Default)
+        {
+            ExecuteOnDefaultScheduler(work, state);
+            return;
+        }
+
         SynchronizationContext? outer = SynchronizationContext.Current;
         processorTimeBefore = ProcessorTime?.Invoke() ?? default;
         running = true;
