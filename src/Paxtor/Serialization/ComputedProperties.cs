@@ -57,7 +57,7 @@ internal sealed class ComputedProperties(JsonSerializerOptions options)
     }
 
     /// <summary>Whether <c>DefaultIgnoreCondition</c> omits the value of a property of that type.</summary>
-    public static bool IsLeftOut(JsonSerializerOptions options, object? value, Type type) =>
+    private static bool IsLeftOut(JsonSerializerOptions options, object? value, Type type) =>
         value is null
             ? options.DefaultIgnoreCondition != JsonIgnoreCondition.Never
             : options.DefaultIgnoreCondition == JsonIgnoreCondition.WhenWritingDefault

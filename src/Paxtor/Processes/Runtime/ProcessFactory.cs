@@ -129,7 +129,7 @@ internal sealed class ProcessFactory
                 $"The stored state of {cell.ClusterName!.Public.Key} (version {owner.Version}) cannot be read by "
                     + $"{name}: {e.Message} The stored state is unchanged. Make the type compatible again. If it "
                     + "changed on purpose, migrate from the old type with [StateFrom]; to drop a property, "
-                    + "raise [Process(StateVersion)].",
+                    + "declare it with [JsonIgnore].",
                 e
             );
         }

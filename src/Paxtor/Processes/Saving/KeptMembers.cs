@@ -160,7 +160,7 @@ internal sealed class KeptMembers(JsonStateReader json, List<StateObject> object
     private static JsonNode? Parse(JsonElement value, JsonStateReader json) =>
         JsonNode.Parse(value.GetRawText(), null, json.Syntax);
 
-    private static bool HasReferences(JsonElement value) =>
+    public static bool HasReferences(JsonElement value) =>
         value.GetRawText().Contains("{\"$", StringComparison.Ordinal);
 
     /// <summary>Compares by reference, so a boxed struct equals no other.</summary>

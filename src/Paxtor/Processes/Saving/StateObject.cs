@@ -145,7 +145,7 @@ internal sealed class StateObject(JsonTypeInfo info, object value)
                 : BaseOf(type.BaseType);
     }
 
-    public static bool IsEnum(Type type) => (Nullable.GetUnderlyingType(type) ?? type).IsEnum;
+    private static bool IsEnum(Type type) => (Nullable.GetUnderlyingType(type) ?? type).IsEnum;
 
     /// <summary>Hashes <c>Id</c>, or the <c>OrderId</c> of an <c>Order</c>. Null if there is neither.</summary>
     private static ulong? IdOf(JsonElement value, Type? type)

@@ -21,7 +21,6 @@ internal abstract class StateReader
         IPayloadSerializer serializer,
         ReadOnlySpan<byte> state,
         int version,
-        int typeVersion,
         UnreadMembers unread
     );
 
@@ -64,27 +63,17 @@ internal sealed class StateReader<T> : StateReader
     /// <param name="serializer">The serializer.</param>
     /// <param name="state">The state as it is stored.</param>
     /// <param name="version">The version with which it was saved.</param>
-    /// <param name="typeVersion">The version of the type. Only a higher one may drop a renamed property.</param>
     /// <param name="unread">Receives everything that is stored and was not read.</param>
-    public static T Read(
-        IPayloadSerializer serializer,
-        ReadOnlySpan<byte> state,
-        int version,
-        int typeVersion,
-        UnreadMembers? unread = null
-    )
+    public static T Read(IPayloadSerializer serializer, ReadOnlySpan<byte> state, int version, UnreadMembers unread)
     {
-        unread ??= new UnreadMembers();
         if (From is not { } from || version > from.LastVersion)
         {
             JsonStateReader? json = (serializer as IJsonSerializer)?.States;
             T? read = json is null ? serializer.Deserialize<T>(state) : json.Read<T>(state, unread);
-            if (json is not null)
-                RenamedMembers.Check(json, state, unread, mayDrop: version < typeVersion);
             return read ?? throw new ContractException("The stored state is null.");
         }
 
-        object value = For(from.Type).ReadObject(serializer, state, version, from.LastVersion, unread);
+        object value = For(from.Type).ReadObject(serializer, state, version, unread);
         try
         {
             return (T)FindFrom(typeof(T), from.Type)!.Invoke(null, [value])!;
@@ -103,7 +92,6 @@ internal sealed class StateReader<T> : StateReader
         IPayloadSerializer serializer,
         ReadOnlySpan<byte> state,
         int version,
-        int typeVersion,
         UnreadMembers unread
-    ) => Read(serializer, state, version, typeVersion, unread)!;
+    ) => Read(serializer, state, version, unread)!;
 }

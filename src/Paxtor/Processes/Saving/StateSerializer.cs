@@ -50,9 +50,12 @@ internal sealed partial class StateSerializer(
     {
         using SerializingNode node = new(Runtime);
         UnreadMembers unread = new();
-        T value = StateReader<T>.Read(serializer, bytes, owner.Version, owner.ClassVersion, unread);
+        T value = StateReader<T>.Read(serializer, bytes, owner.Version, unread);
+        bool isOldVersion = owner.Version < owner.ClassVersion;
+        if (serializer is IJsonSerializer json)
+            StoredComputedValues.Check<T>(json, bytes, unread, isOldVersion);
         extras = null;
-        if (unread.Rests.Count > 0 && owner.Version >= owner.ClassVersion)
+        if (unread.Rests.Count > 0 && !isOldVersion)
             extras = Keep(owner, value, bytes, unread);
         else
             foreach (UnreadMembers.Rest rest in unread.Rests)
@@ -187,9 +190,9 @@ internal sealed partial class StateSerializer(
     [LoggerMessage(
         EventId = 372,
         Level = LogLevel.Warning,
-        Message = "The state of {Key}, and perhaps others, has {Member}, which its type lacks. Saves keep the value, "
-            + "as a rolling update or rollback requires. If the property was renamed, give it its stored name with "
-            + "[JsonPropertyName]. If it is gone for good, raise StateVersion to drop it."
+        Message = "The state of {Key}, and perhaps others, has {Member}, which its type does not read. Saves keep the "
+            + "value, as a rolling update or rollback requires. If the property was renamed, give it its stored name "
+            + "with [JsonPropertyName]. To erase the value at the next save, declare the property with [JsonIgnore]."
     )]
     private static partial void LogKept(ILogger log, LockKey key, string member);
 

@@ -67,7 +67,7 @@ public sealed class GeneratedStateTests
     /// saved, changes, copies, removes and shuffles items, and saves. Each item's added value follows from its name.
     /// </summary>
     [Fact]
-    public async Task PairOfVersions_LosesNothingInARollback_AndRefusesARenaming()
+    public async Task PairOfVersions_LosesNothingInARollback_AndLogsARenaming()
     {
         int kept = 0;
         int rounds = TestOptions.Scale(60, 3_000);

@@ -138,31 +138,30 @@ public sealed class KeptMemberTests
     }
 
     [Fact]
-    public void Renaming_FailsTheStart_OrIsLoggedIfItCannotBeToldFromAnAddition()
+    public async Task WhatLooksLikeARenaming_IsKept()
     {
-        Assert.Contains(
-            "'Saldo'",
-            Assert.Throws<JsonException>(Start<Wallet>("{'Balance':1.5}")).Message,
-            StringComparison.Ordinal
-        );
-        Assert.Throws<JsonException>(Start<Wallet>("{'Balance':10}"));
-        Assert.Throws<JsonException>(Start<Line>("{'S':'a','Quantity':'one'}"));
-        Assert.Throws<JsonException>(Start<Listing>("{'Items':[1]}"));
-        Assert.Throws<JsonException>(Start<Listing>("{'Lines':[],'Note':'x'}"));
-        Assert.True(Start<Wallet>("{'Balance':{'Euros':1}}")().Has("Wallet.Balance"));
-        Assert.True(Start<Listing>("{'First':null,'Comment':'x'}")().Has("Listing.First"));
-        Assert.True(Start<Todo>("{'IsDue':true,'S':'a'}")().Has("Todo.IsDue"));
-        Assert.Throws<JsonException>(Start<Todo>("{'Due':'Monday','S':'a'}"));
-        Assert.Throws<JsonException>(Start<Wallet>("{'Amount':5}"));
-        Assert.True(Start<Wallet>("{'Cents':5}")().Has("Wallet.Cents = 5"));
+        await BecomesAsync<Wallet>("{'Balance':10}", static w => w, "{'Balance':10,'Saldo':10}");
+        await BecomesAsync<Line>("{'S':'a','Quantity':1}", static l => l, "{'Quantity':1,'S':'a','Q':0}");
+        await BecomesAsync<Listing>("{'Items':[1]}", static l => l, "{'Items':[1],'Lines':[],'Comment':null}");
+    }
 
-        static Func<TestLog> Start<T>(string stored) =>
-            () =>
-            {
-                Saves saves = new() { Stored = stored.Replace('\'', '"') };
-                saves.Start<T>();
-                return saves.Log;
-            };
+    [Fact]
+    public async Task OldNameThatForwardsToTheNewOne_KeepsItsStoredValue()
+    {
+        const string Saved = "[{'Amount':10,'Saldo':10},{'Amount':5,'Saldo':10}]";
+        await BecomesAsync<Wallet[]>("[{'Amount':10},{'Amount':5}]", static w => w, Saved);
+        await BecomesAsync<Wallet[]>(Saved, static w => w, Saved);
+    }
+
+    [Theory]
+    [InlineData("""{"Cents":5}""", true)]
+    [InlineData("""{"Cents":1000}""", false)]
+    [InlineData("""{"Cents":5,"Saldo":1}""", false)]
+    public void ComputedPropertyWithAnotherValue_IsLogged_IfItsSourceMayBeMissing(string stored, bool isLogged)
+    {
+        Saves saves = new() { Stored = stored };
+        saves.Start<Wallet>();
+        Assert.Equal(isLogged, saves.Log.Has("Wallet.Cents = "));
     }
 
     [Fact]

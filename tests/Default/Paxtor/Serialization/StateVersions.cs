@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text.Json;
 
 namespace Paxtor.Tests.Serialization;
 
@@ -30,11 +29,8 @@ internal abstract class StateVersions
         await old.CreateAsync(saves, random);
         Assert.Equal(old.Read(saves), next.Read(saves));
         Assert.Empty(saves.Log.Lines);
-        Assert.Contains(
-            "'Count'",
-            Assert.Throws<JsonException>(() => renamed.Read(saves)).Message,
-            StringComparison.Ordinal
-        );
+        Assert.Equal(old.Read(saves).Select(static d => d with { Count = 0 }), renamed.Read(saves));
+        Assert.Equal(1, saves.Log.CountOf("Renamed.Count"));
 
         await next.CreateAsync(saves, random);
         await old.ChangeAsync(saves, random);

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Paxtor.State;
 using Paxtor.Tests.Processes.Remoting;
+using Paxtor.Tests.Serialization;
 
 namespace Paxtor.Tests.State;
 
@@ -93,23 +93,12 @@ public sealed class StateVersionTests
     }
 
     [Fact]
-    public void PropertyThatTheTypeDoesNotKnow_IsRefused_UnlessTheClassHasANewerVersion()
+    public void TypeWithExtensionData_GetsTheUnknownProperties()
     {
-        JsonPayloadSerializer serializer = new();
-        byte[] state = """{"Balance":100,"Owner":"ada"}"""u8.ToArray();
-        JsonException error = Assert.Throws<JsonException>(() =>
-            StateReader<Renamed>.Read(serializer, state, version: 2, typeVersion: 2)
-        );
-        Assert.Contains("'Balance'", error.Message, StringComparison.Ordinal);
-        Assert.Equal(new Renamed(0, "ada"), StateReader<Renamed>.Read(serializer, state, version: 1, typeVersion: 2));
-        // A type that keeps what it does not know drops nothing.
-        Assert.Equal(
-            100,
-            StateReader<Open>.Read(serializer, state, version: 2, typeVersion: 2).Rest!["Balance"].GetInt32()
-        );
+        Saves saves = new() { Stored = """{"Balance":100,"Owner":"ada"}""" };
+        Assert.Equal(100, saves.Start<Open>().Value!.Rest!["Balance"].GetInt32());
+        Assert.Empty(saves.Log.Lines);
     }
-
-    private sealed record Renamed(int Saldo, string Owner);
 
     private sealed record Open(string Owner)
     {

@@ -50,22 +50,18 @@ public sealed class ProcessAttribute(string? name = null) : Attribute
     /// an actor whose state was saved with a higher version than its own.
     /// </summary>
     /// <remarks>
-    /// <para>Raise it to keep older builds from changing the state, or to drop a removed property. Adding a property
-    /// with a default needs no new version. Saves keep a stored property that the type lacks, and one that seems
-    /// renamed fails the activation. If the class has a higher version than the state, both are logged and dropped. To
-    /// drop such properties silently, put <c>[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Skip)]</c> on their
-    /// type.</para>
-    /// <para>Removing one property and adding a constructor parameter without a default looks like a rename. So does
-    /// adding another property of the same JSON type, unless the actor has saved in between, the stored value is null
-    /// or false, or its position has changed too. A property that the serializer omits as a default never does. A
-    /// rename that is not recognized is only logged.</para>
+    /// <para>Raise it to keep older builds from changing the state. Adding or removing an optional property needs no
+    /// new version: saves keep a stored property that the type lacks, and each node warns of it once. If the class has
+    /// a higher version than the state, such properties are dropped, and logged with their values. To drop them
+    /// silently, put <c>[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Skip)]</c> on their type.</para>
     /// <para>Kept values make serialization much slower. Give nested objects an <c>Id</c>; otherwise they are matched
     /// by position, their first string or number, and members that end in <c>Id</c>. A value that cannot be matched is
     /// logged and dropped, and one that no save could keep fails the activation.</para>
-    /// <para>A kept value survives even the save of a new, empty state, so raise the version where that would be wrong.
-    /// A helper property with a setter counts as data, and its kept value would undo an old node's save: mark it with
-    /// <c>[JsonIgnore]</c>, which drops the value. Types with <c>[JsonExtensionData]</c> handle unknown members
-    /// themselves.</para>
+    /// <para>A kept value survives even the save of a new, empty state. To erase it without logging it, declare a
+    /// public property of its name with <c>[JsonIgnore]</c>, until every state has been saved. Backups, and the store's
+    /// log until it is compacted, still have the value.</para>
+    /// <para>A helper property with a setter counts as data, and its kept value would undo an old node's save, so it
+    /// needs <c>[JsonIgnore]</c> too. Types with <c>[JsonExtensionData]</c> handle unknown members themselves.</para>
     /// </remarks>
     public int StateVersion { get; set; }
 }
