@@ -31,6 +31,7 @@ public sealed class ContractAnalyzer : DiagnosticAnalyzer
         Rules.SameContractName,
         Rules.NoContract,
         Rules.Constructors,
+        Rules.InjectedDbContext,
         Rules.StartArgument,
         Rules.BodyAndContract,
     ];

@@ -149,9 +149,7 @@ public sealed class HandlerAnalyzer : DiagnosticAnalyzer
     private static bool HasAttribute(ISymbol symbol) =>
         KnownTypes.Attribute(symbol, "Paxtor.ReentrantAttribute") is not null
         || KnownTypes.Attribute(symbol, "Paxtor.AlwaysInterleaveAttribute") is not null
-        || KnownTypes
-            .Attribute(symbol, "Paxtor.ProcessAttribute")
-            ?.NamedArguments.Any(static a => a is { Key: "FullyInterleaved", Value.Value: true }) == true;
+        || ProcessClassRules.IsFullyInterleaved(symbol);
 
     private static bool IsStream(ISymbol symbol) =>
         symbol

@@ -7,13 +7,13 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Paxtor.Generators;
 
-/// <summary>Reports durable states that can be changed without a save, and saves that no code awaits.</summary>
+/// <summary>Reports durable states that can change without a save, and saves that fail or are not awaited.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class StateAnalyzer : DiagnosticAnalyzer
 {
     /// <inheritdoc/>
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
-    [Rules.ChangeableState, Rules.ForgottenSave, Rules.NamelessState];
+    [Rules.ChangeableState, Rules.ForgottenSave, Rules.NamelessState, Rules.InterleavedSave, Rules.ReadOnlySave];
 
     /// <inheritdoc/>
     public override void Initialize(AnalysisContext context)
@@ -58,10 +58,19 @@ public sealed class StateAnalyzer : DiagnosticAnalyzer
     private static void Invocation(OperationAnalysisContext context)
     {
         IInvocationOperation call = (IInvocationOperation)context.Operation;
-        if (IsSave(call.TargetMethod) && IsForgotten(call, context.ContainingSymbol))
+        if (!IsSave(call.TargetMethod))
+            return;
+        if (IsForgotten(call, context.ContainingSymbol))
             context.ReportDiagnostic(
                 Diagnostic.Create(Rules.ForgottenSave, call.Syntax.GetLocation(), call.TargetMethod.Name)
             );
+        if (
+            !StateRules.IsState(call.TargetMethod.ContainingType)
+            || context.ContainingSymbol is not IMethodSymbol caller
+        )
+            return;
+        if (SaveRules.Check(call, caller) is { } failure)
+            context.ReportDiagnostic(failure);
     }
 
     private static bool IsSave(IMethodSymbol method) =>

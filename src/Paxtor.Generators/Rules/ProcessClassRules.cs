@@ -17,6 +17,11 @@ internal static class ProcessClassRules
             || type.AllInterfaces.Any(static i => KnownTypes.IsContract(i) || KnownTypes.Is(i, KnownTypes.Body))
         );
 
+    public static bool IsFullyInterleaved(ISymbol type) =>
+        KnownTypes
+            .Attribute(type, KnownTypes.ProcessAttribute)
+            ?.NamedArguments.Any(static a => a is { Key: "FullyInterleaved", Value.Value: true }) == true;
+
     public static IEnumerable<Violation> Check(INamedTypeSymbol type)
     {
         INamedTypeSymbol? contract = KnownTypes.ContractsOf(type).FirstOrDefault();
@@ -33,12 +38,12 @@ internal static class ProcessClassRules
             && constructors.Count(static c => PayloadRules.Has(c, "ActivatorUtilitiesConstructorAttribute")) != 1
         )
             yield return new(Rules.Constructors, type, type.Name, Literals.Of(constructors.Length));
-        foreach (
-            IParameterSymbol parameter in constructors
-                .SelectMany(static c => c.Parameters)
-                .Where(static p => KnownTypes.Attribute(p, KnownTypes.StartArgumentAttribute) is not null)
-        )
+        foreach (IParameterSymbol parameter in constructors.SelectMany(static c => c.Parameters))
         {
+            if (KnownTypes.Derives(parameter.Type, "Microsoft.EntityFrameworkCore.DbContext"))
+                yield return new(Rules.InjectedDbContext, parameter, parameter.Type.Name, type.Name);
+            if (KnownTypes.Attribute(parameter, KnownTypes.StartArgumentAttribute) is null)
+                continue;
             if (PayloadRules.Check(parameter.Type, KnownTypes.IsKey) is { } reason)
                 yield return new(Rules.StartArgument, parameter, parameter.Name, type.Name, reason);
         }

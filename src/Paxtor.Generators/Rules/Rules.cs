@@ -176,6 +176,14 @@ internal static class Rules
         Processes
     );
 
+    public static readonly DiagnosticDescriptor InjectedDbContext = Info(
+        "PAX029",
+        "DbContext lives as long as its actor",
+        "{0} lives as long as the actor {1}, and keeps returning the old values of the rows that it tracks: "
+            + "inject IDbContextFactory<{0}>, and create a context in each method",
+        Processes
+    );
+
     public static readonly DiagnosticDescriptor NeverReleased = Warning(
         "PAX030",
         "Lock is never released",
@@ -240,6 +248,20 @@ internal static class Rules
         isEnabledByDefault: true,
         helpLinkUri: Link("PAX044"),
         customTags: WellKnownDiagnosticTags.CompilationEnd
+    );
+
+    public static readonly DiagnosticDescriptor InterleavedSave = Info(
+        "PAX045",
+        "Save fails under concurrent calls",
+        "{1} is fully interleaved, so {0} throws whenever another call is saving: use UpdateAsync(old => next)",
+        State
+    );
+
+    public static readonly DiagnosticDescriptor ReadOnlySave = Info(
+        "PAX046",
+        "Read-only method saves state",
+        "{0} throws, because {1} is a stream or an [AlwaysInterleave] method: save in another method",
+        State
     );
 
     private static string Link(string id) => "docs/processes-analyzers.md#" + id.ToLowerInvariant();

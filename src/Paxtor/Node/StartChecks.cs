@@ -18,6 +18,7 @@ internal static partial class StartChecks
         foreach (string warning in settings.Warnings)
             LogWarning(logger, warning);
         CheckServices(settings, services, logger);
+        CheckDbContexts(settings, logger);
         bool isDevelopment = settings.Options.IsDevelopment ?? PauseSetting.IsDevelopmentProcess();
         if (!isDevelopment && OnLostSetting.IsUndecided(settings.Options, settings.Declarations))
             LogOnLost(logger);
@@ -54,6 +55,21 @@ internal static partial class StartChecks
 
         if (errors.Count > 0)
             throw new PaxtorConfigurationException(string.Join(Environment.NewLine, [.. errors, Client]));
+    }
+
+    /// <summary>Only warns, even if the settings are strict, since queries without tracking are correct.</summary>
+    private static void CheckDbContexts(NodeSettings settings, ILogger logger)
+    {
+        foreach (ProcessDeclaration declared in settings.Declarations.All)
+        {
+            IEnumerable<Type> injected = declared.Info.Constructor.GetParameters().Select(static p => p.ParameterType);
+            foreach (Type context in injected.Where(IsDbContext))
+                LogDbContext(logger, declared.Name, context.Name);
+        }
+
+        static bool IsDbContext(Type? type) =>
+            type is not null
+            && (type.FullName == "Microsoft.EntityFrameworkCore.DbContext" || IsDbContext(type.BaseType));
     }
 
     private static void LogOrigin(ILogger logger, NodeSettings settings)
@@ -102,6 +118,15 @@ internal static partial class StartChecks
             + "terminate this process. Binding its options with Bind sets that too, unless the section says Fence."
     )]
     private static partial void LogOnLostOverridden(ILogger logger);
+
+    [LoggerMessage(
+        EventId = 376,
+        Level = LogLevel.Warning,
+        Message = "The actor class {Class} injects a DbContext, which lives as long as the actor and keeps returning "
+            + "the old values of the rows that it tracks. Inject IDbContextFactory<{Context}>, and create a context in "
+            + "each method."
+    )]
+    private static partial void LogDbContext(ILogger logger, string @class, string context);
 
     [LoggerMessage(EventId = 200, Level = LogLevel.Warning, Message = "{Warning}")]
     private static partial void LogWarning(ILogger logger, string warning);

@@ -17,6 +17,9 @@ internal sealed class CallOrigin
         set => Ambient.Value = value;
     }
 
+    /// <summary>Whether the code belongs to an <see cref="InterleavedCall"/>, unlike a start or a stop.</summary>
+    public bool IsInterleaved { get; init; }
+
     /// <summary>Whether the code belongs to an <see cref="AlwaysInterleaveAttribute"/> method.</summary>
     public bool IsReadOnly { get; init; }
 

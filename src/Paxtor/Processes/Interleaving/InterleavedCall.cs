@@ -8,7 +8,8 @@ internal sealed class InterleavedCall(ProcessCell cell, ProcessMessage message, 
 {
     private volatile bool hasBegun;
 
-    public CallOrigin Origin { get; } = new() { IsReadOnly = message is ICallMessage { Method.Interleaves: true } };
+    public CallOrigin Origin { get; } =
+        new() { IsInterleaved = true, IsReadOnly = message is ICallMessage { Method.Interleaves: true } };
 
     /// <summary>Whether it runs although its process exits. Under the cell's lock.</summary>
     public bool IsAdmitted { get; set; }

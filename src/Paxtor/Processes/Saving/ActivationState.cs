@@ -59,6 +59,12 @@ internal sealed class ActivationState(
     public void SetSaving(bool isSaving) =>
         activation.IsSaving = !declaration.Info.FullyInterleaved && (isSaving || !activation.IsHeld);
 
+    public void WarnIfInterleaved()
+    {
+        if (declaration.Info.FullyInterleaved && !declaration.IsBuiltIn && CallOrigin.Current?.IsInterleaved == true)
+            activation.Runtime.States.WarnOfInterleavedSave(declaration.Name);
+    }
+
     public async ValueTask SaveAsync(ReadOnlyMemory<byte>? value, Reminder? handled)
     {
         CheckSave(value);

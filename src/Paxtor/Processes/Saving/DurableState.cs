@@ -82,7 +82,7 @@ public sealed class DurableState<T>
     /// </summary>
     /// <remarks>
     /// Await it before the actor's method returns. If it throws, nothing is saved, except when the actor exits with the
-    /// outcome unknown.
+    /// outcome unknown. In a <see cref="ProcessAttribute.FullyInterleaved"/> class, use <see cref="UpdateAsync"/>.
     /// </remarks>
     /// <param name="next">The new state.</param>
     /// <exception cref="QuorumUnavailableException">There was no quorum for 2 s. Nothing is saved.</exception>
@@ -202,7 +202,8 @@ public sealed class DurableState<T>
     {
         lock (gate)
         {
-            if (isUpdate)
+            bool isFirstDeletion = !hasValue && !isSaving;
+            if (isUpdate || isFirstDeletion)
                 updates ??= new();
             if (!isSaving)
             {
@@ -210,11 +211,12 @@ public sealed class DurableState<T>
                 return Task.CompletedTask;
             }
 
-            // A deletion does not depend on the state, so it can wait among updates.
+            // A deletion does not depend on the state, so it can wait among updates and other deletions.
             if (hasValue || updates is null)
                 throw new InvalidOperationException(
                     "Another save of this state is still in progress. This save does not include its result and would "
-                        + "overwrite it. Await each save before starting the next, or use UpdateAsync."
+                        + "overwrite it. Await each save before starting the next. If the actor's methods interleave, "
+                        + "use UpdateAsync(old => next), which waits for earlier saves."
                 );
             TaskCompletionSource turn = new(TaskCreationOptions.RunContinuationsAsynchronously);
             updates.Enqueue(turn);
@@ -229,6 +231,8 @@ public sealed class DurableState<T>
         Func<Saved>? update = null
     )
     {
+        if (next is not null)
+            owner?.WarnIfInterleaved();
         await EnterAsync(update is not null, next is not null).ConfigureAwait(OwnContext.IsCurrent);
         try
         {

@@ -28,6 +28,9 @@ internal interface IStateOwner
     /// <summary>Says that the owner begins a save, with its serialization, or has ended it.</summary>
     void SetSaving(bool isSaving) { }
 
+    /// <summary>Called before a save that throws, instead of waiting, if another is in progress.</summary>
+    void WarnIfInterleaved() { }
+
     /// <summary>Saves the state. Completes when it is durable.</summary>
     /// <param name="value">The state as the serializer writes it; null to delete it, and the reminders with it.</param>
     /// <param name="handled">The reminder that this save completes; null for none.</param>

@@ -113,6 +113,13 @@ internal sealed partial class StateSerializer(
             LogChanged(log, change);
     }
 
+    /// <summary>Logs, once for each class, that its saves fail under concurrent calls.</summary>
+    public void WarnOfInterleavedSave(string actorClass)
+    {
+        if (IsNew(actorClass))
+            LogInterleavedSave(log, actorClass);
+    }
+
     private static string Join(List<string> dropped) =>
         string.Join("; ", dropped) is var all && all.Length > MaxLoggedChars ? all[..MaxLoggedChars] + "…" : all;
 
@@ -206,6 +213,14 @@ internal sealed partial class StateSerializer(
 
     [LoggerMessage(EventId = 374, Level = LogLevel.Warning, Message = "Serialization changes a value: {Change}.")]
     private static partial void LogChanged(ILogger log, string change);
+
+    [LoggerMessage(
+        EventId = 375,
+        Level = LogLevel.Warning,
+        Message = "The actor class {Class} is fully interleaved, so its SaveAsync or SaveWithRemindersAsync throws "
+            + "whenever another call is saving. Use state.UpdateAsync(old => next), which waits for earlier saves."
+    )]
+    private static partial void LogInterleavedSave(ILogger log, string @class);
 }
 
 /// <summary>What a stored state has beyond the data of its type, and so the next save must write.</summary>

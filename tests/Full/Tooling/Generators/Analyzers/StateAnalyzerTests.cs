@@ -87,6 +87,61 @@ public sealed class StateAnalyzerTests
         Assert.Empty(await Compiled.AnalyzeAsync(contract + "[Process(\"p\")] " + named));
     }
 
+    [Theory]
+    [InlineData(true, "public ValueTask Write() => state.SaveAsync(1);", "PAX045")]
+    [InlineData(true, "private ValueTask Helper() => state.SaveWithRemindersAsync(1);", "PAX045")]
+    [InlineData(true, "public async ValueTask Write() => await state.UpdateAsync(n => n + 1);", null)]
+    [InlineData(true, "public ValueTask Write() => state.DeleteAsync();", null)]
+    [InlineData(false, "public ValueTask Write() => state.SaveAsync(1);", null)]
+    [InlineData(true, "public ValueTask Read() => state.SaveAsync(1);", "PAX046")]
+    [InlineData(false, "ValueTask IC.Read() => state.DeleteAsync();", "PAX046")]
+    [InlineData(false, "public async ValueTask Read() => await state.UpdateAsync(n => n);", "PAX046")]
+    [InlineData(false, "public async ValueTask Read() { Func<ValueTask> later = () => state.SaveAsync(1); }", null)]
+    [InlineData(false, "public async IAsyncEnumerable<int> All() { await state.SaveAsync(1); yield break; }", "PAX046")]
+    public async Task SaveThatInterleaves_GetsAHint(bool isFullyInterleaved, string method, string? id)
+    {
+        IReadOnlyList<Diagnostic> found = await Compiled.AnalyzeAsync(
+            $$"""
+            [ProcessContract] public interface IC
+            {
+                ValueTask Write() => default;
+                [AlwaysInterleave] ValueTask Read() => default;
+                IAsyncEnumerable<int> All() => null!;
+            }
+            [Process("p", FullyInterleaved = {{(isFullyInterleaved ? "true" : "false")}})]
+            public class P(DurableState<int> state) : IC, IProcessStart
+            {
+                public ValueTask OnStartAsync(CancellationToken token) => state.SaveAsync(0);
+                {{method}}
+            }
+            """
+        );
+        Assert.Equal(id, found.SingleOrDefault()?.Id);
+        Assert.All(found, static d => Assert.Equal(DiagnosticSeverity.Info, d.Severity));
+    }
+
+    [Theory]
+    [InlineData("[Process] public class P(Shop db);", "PAX029")]
+    [InlineData("[Process] public class P { public P(int n, DbContext db) { } }", "PAX029")]
+    [InlineData("[Process] public class P(Outlet? db = null);", "PAX029")]
+    [InlineData("[Process] public class P(IDbContextFactory<Shop> contexts);", null)]
+    [InlineData("public class Controller(Shop db);", null)]
+    public async Task DbContextOfAnActor_GetsAHint(string source, string? id)
+    {
+        IReadOnlyList<Diagnostic> found = await Compiled.AnalyzeAsync(
+            $"""
+            namespace Microsoft.EntityFrameworkCore;
+            public class DbContext;
+            public interface IDbContextFactory<T>;
+            public class Shop : DbContext;
+            public class Outlet : Shop;
+            {source}
+            """
+        );
+        Assert.Equal(id, found.SingleOrDefault()?.Id);
+        Assert.All(found, static d => Assert.Equal(DiagnosticSeverity.Info, d.Severity));
+    }
+
     private static Task<IReadOnlyList<Diagnostic>> AnalyzeAsync(string state, string method) =>
         Compiled.AnalyzeAsync(
             $"public {state} public class Service(DurableState<S> state) {{ public DurableState<S> Kept => state; public {(method.Length == 0 ? "int X;" : method)} }}"
