@@ -1,4 +1,6 @@
 using Paxtor.Foundation.Text;
+using Paxtor.Hosting;
+using Paxtor.State;
 
 namespace Paxtor.AspNetCore.Dashboard;
 
@@ -32,8 +34,14 @@ internal sealed record ServiceRow(
 
     public bool IsStopping { get; init; }
 
+    /// <summary>The error of its latest failure, also during a retry. Null once a run has succeeded.</summary>
+    public string? Error { get; init; }
+
     public static ServiceRow Of(ScheduledJobInfo job)
     {
+        ScheduledJobRun? failure = job.Recorded is null
+            ? null
+            : JobRules.Failure(new JobRecord { Runs = [.. job.Runs] }, job.Recorded);
         ServiceRow row = new(
             job.Key.ToString(),
             job.Schedule.ToString(),
@@ -48,6 +56,7 @@ internal sealed record ServiceRow(
             IsRunRequested = job.IsRunRequested,
             RunningDue = job.RunningDue,
             IsStopping = job.IsStopping,
+            Error = failure?.Error is { } error ? VisibleText.Line(error) : null,
         };
         bool isInHistory = row.Begun is null || job.Runs.Any(r => r.Due == job.Recorded!.Due);
         return job.Runs is [var last, ..] && (isInHistory || last.Started >= row.Begun)

@@ -43,13 +43,13 @@ public sealed class ClusterSingletonOptions
     /// <summary>The initial backoff after the service fails, which must be positive. The default is 1 s.</summary>
     /// <remarks>
     /// It doubles with each consecutive failure, up to <see cref="MaxBackOff"/>, and jitter shortens it by up to 25%.
-    /// Only the node that failed backs off, so another can take over immediately. With <see cref="MaxRetries"/>, the
-    /// backoff applies to all nodes.
+    /// For a scheduled job, it applies to all nodes, survives restarts, and starts anew at each due time. Without a
+    /// schedule, only the node that failed backs off, so another can take over immediately.
     /// </remarks>
     public TimeSpan BackOff { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>The maximum backoff, from <see cref="BackOff"/> to one day. The default is 30 s.</summary>
-    /// <remarks>The backoff resets after twice this time without a failure.</remarks>
+    /// <remarks>Without a schedule, the backoff resets after twice this time without a failure.</remarks>
     public TimeSpan MaxBackOff { get; set; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
@@ -74,8 +74,8 @@ public sealed class ClusterSingletonOptions
     /// </summary>
     /// <remarks>
     /// <para>An attempt counts if it throws, or if its node crashes or loses leadership, but not if its node shuts down
-    /// gracefully. After a crash, the backoff is measured from the attempt's start. For a cluster-wide backoff without
-    /// a limit, use <see cref="int.MaxValue"/>.</para>
+    /// gracefully. After a crash, the backoff is measured from the attempt's start. Without a limit, a first attempt
+    /// that is lost with its node is retried immediately.</para>
     /// <para>At the limit, the run is recorded as failed, and the leader's <c>paxtor.singletons</c> health check is
     /// degraded until a run completes. The next due time runs normally.</para>
     /// <para>While the store is too full for the job's history, or voters of an older release deny access to it,

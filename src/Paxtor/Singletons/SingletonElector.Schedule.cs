@@ -303,7 +303,7 @@ internal sealed partial class SingletonElector
             return null;
         }
 
-        if (end.Kind != TenureEndKind.Faulted || (rules.IsRetried(attempt) && !rules.SharesBackOff))
+        if (end.Kind != TenureEndKind.Faulted)
             return NotCompleted(hold, end);
         CountFault(end.Error);
         if (retryIn is { } pause)

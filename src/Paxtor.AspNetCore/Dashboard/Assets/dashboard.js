@@ -3,7 +3,7 @@
 // @ts-nocheck
 
 import { drawCharts } from './charts.js';
-import { drawJobs, jobDetail } from './jobs.js';
+import { drawJobs, failingJobs, jobDetail } from './jobs.js';
 import {
   $, ago, at, button, buttons, clock, count, detailLink, draw, empty, facts, h, here, isDatabase, link, list, lockLink,
   nodeLink, number, once, onDraw, patch, patchFocused, place, plain, request, shortName, span, state, table, unknown,
@@ -128,6 +128,7 @@ function drawOverview() {
       figure('names', keys?.names, 'actors'),
       pools.length > 0 && h('a', { href: '#pools' }, h('b', null, number(jobs)), h('span', null, 'jobs running'))),
     deadlocks(3),
+    failingJobs(3),
     drawCharts(),
     state.cluster?.servers?.length > 0 && !isDatabase(state.cluster) && drawServers(state.cluster),
     h('section', null, h('h2', null, 'Nodes'), drawNodes()),

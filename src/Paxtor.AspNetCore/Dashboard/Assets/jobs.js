@@ -1,7 +1,7 @@
 // Scheduled jobs: their list, and the history and actions of one.
 import {
-  ago, button, buttons, detailLink, empty, facts, h, lockLink, nodeLink, now, plain, span, state, table, unknown,
-  unreadable, until,
+  ago, button, buttons, count, detailLink, empty, facts, h, lockLink, nodeLink, now, plain, span, state, table,
+  unknown, unreadable, until,
 } from './page.js';
 
 /**
@@ -10,7 +10,7 @@ import {
  * @typedef {Attempt & { trigger: string, attempt: number, node: string, error?: string,
  *   retriesExhausted: boolean }} Run
  * @typedef {Attempt & { key: string, schedule: string, node?: string, next?: string, nextRetry?: string,
- *   isPaused: boolean, isRunRequested: boolean, runningDue?: string, problem?: string }} Job
+ *   isPaused: boolean, isRunRequested: boolean, runningDue?: string, error?: string, problem?: string }} Job
  */
 
 /** @returns {Job[] | undefined} */
@@ -27,11 +27,26 @@ export function drawJobs() {
         'Add one with ', h('code', null, 'AddClusterSingleton<T>(key, Schedule.Cron(…))'),
         '. It runs on exactly one node each time it is due.')
       : table('Schedules', columns, jobs.map((job) => [
-        job.key,
-        h('a', { href: detailLink({ job_: job.key }) }, h('code', null, plain(job.key))),
-        job.schedule, outcomeOf(job), nextRun(job), leaderOf(job)])),
+        job.key, jobLink(job), job.schedule, outcomeOf(job), nextRun(job), leaderOf(job)])),
   ];
 }
+
+/**
+ * Shows the jobs that have not succeeded since a failure. Whoever has paused one knows about it.
+ * @param {number} most
+ */
+export function failingJobs(most) {
+  const jobs = allJobs()?.filter((job) => job.error && !job.isPaused) ?? [];
+  return jobs.length > 0 && h('section', { class: 'alert', key: 'jobs' },
+    h('h2', { class: 'bad' }, count(jobs.length, 'failing job')),
+    h('ul', null, jobs.slice(0, most).map((job) => h('li', { key: job.key },
+      jobLink(job), ': ', outcomeOf(job), '.', !job.runningDue && [' Next run: ', nextRun(job), '.'],
+      h('p', null, h('code', null, job.error))))),
+    jobs.length > most && h('a', { href: '#services' }, `${jobs.length - most} more`));
+}
+
+/** @param {Job} job */
+const jobLink = ({ key }) => h('a', { href: detailLink({ job_: key }) }, h('code', null, plain(key)));
 
 /** @param {Job} job */
 const leaderOf = ({ node }) => nodeLink(node) ?? h('span', { class: 'warn' }, 'None');

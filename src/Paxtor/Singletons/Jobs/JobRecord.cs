@@ -111,6 +111,26 @@ internal sealed record JobRecord
         return this with { Runs = Runs.SetItem(0, ended) };
     }
 
+    /// <summary>Drops the oldest superseded attempt, or else the oldest, so that retries spare earlier runs.</summary>
+    public JobRecord WithShorterHistory()
+    {
+        int dropped = Enumerable.Range(0, Runs.Length).LastOrDefault(IsSuperseded, Runs.Length - 1);
+        return this with { Runs = Runs.RemoveAt(dropped) };
+    }
+
+    /// <summary>Whether an entry is neither one of the last two attempts of its run, nor its latest failure.</summary>
+    private bool IsSuperseded(int index)
+    {
+        ScheduledJobRun entry = Runs[index];
+        List<ScheduledJobRun> later =
+        [
+            .. Runs.Take(index).Where(r => r.Due == entry.Due && r.Trigger == entry.Trigger),
+        ];
+        return later.Count >= 2 && (!HasFailed(entry) || later.Exists(HasFailed));
+
+        static bool HasFailed(ScheduledJobRun run) => run.Outcome == ScheduledJobOutcome.Failed;
+    }
+
     /// <summary>Changes the entry of an attempt in the history, if it is still there.</summary>
     public JobRecord WithRun(JobAttempt attempt, Func<ScheduledJobRun, ScheduledJobRun> change)
     {

@@ -47,7 +47,7 @@ internal static class JobRecordFormat
     public static JobRecord Within(this JobRecord job, int bytes)
     {
         while (!job.Runs.IsEmpty && job.Encode().Length > bytes)
-            job = job with { Runs = job.Runs[..^1] };
+            job = job.WithShorterHistory();
         return job;
     }
 

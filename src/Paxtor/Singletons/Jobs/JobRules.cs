@@ -19,12 +19,6 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
     /// <summary>Whether another attempt follows one that has not completed.</summary>
     public bool IsRetried(JobAttempt attempt) => Retries && !IsExhausted(attempt);
 
-    /// <summary>
-    /// Whether all nodes wait for a retry. Otherwise only a node on which the job has failed pauses, as for any
-    /// singleton, and another one retries at once.
-    /// </summary>
-    public bool SharesBackOff => options.MaxRetries is not null;
-
     private bool Retries => options.WhenInterrupted == LateRun.Run;
 
     /// <summary>Returns the attempt that is ready first, and when. Null when there is none.</summary>
@@ -92,11 +86,9 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
             Attempt = attempt.Number,
             Node = node,
         };
-        job = With(job, attempt with { RetryAt = RetryTime(attempt, now) }) with
-        {
-            Runs = [run, .. job.Runs.Take(JobRecord.MaxRuns - 1)],
-            Stop = RunStop.None,
-        };
+        job = With(job, WithRetry(attempt, now)) with { Runs = [run, .. job.Runs], Stop = RunStop.None };
+        if (job.Runs.Length > JobRecord.MaxRuns)
+            job = job.WithShorterHistory();
         if (attempt.Trigger != ScheduledJobTrigger.Schedule)
             return job with { Request = null };
         // A run that throws is retried only until the next due time.
@@ -116,7 +108,7 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
                 Counted = attempt.Counted - 1,
                 RetryAt = Retries ? now : null,
             }
-        : attempt with { Threw = end == TenureEndKind.Faulted, RetryAt = RetryTime(attempt, now) };
+        : WithRetry(attempt with { Threw = end == TenureEndKind.Faulted }, now);
 
     /// <summary>Records the end of an attempt.</summary>
     /// <param name="job">The record of the job.</param>
@@ -186,10 +178,16 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
                 Extra = attempt,
             };
 
-    private DateTimeOffset? RetryTime(JobAttempt attempt, DateTimeOffset now) =>
-        !IsRetried(attempt) ? null
-        : SharesBackOff ? JobRecord.Cut(now + FailureBackoff.Pause(options, attempt.Counted, random))
-        : now;
+    /// <summary>Sets the time before which no node retries an attempt that has not completed.</summary>
+    private JobAttempt WithRetry(JobAttempt attempt, DateTimeOffset now)
+    {
+        if (!IsRetried(attempt))
+            return attempt with { RetryAt = null };
+        // One lost node says nothing about the job, but limited retries must not be used up in a hurry.
+        bool isFailover = !attempt.Threw && attempt.Counted == 1 && options.MaxRetries is null;
+        TimeSpan pause = isFailover ? TimeSpan.Zero : FailureBackoff.Pause(options, attempt.Counted, random);
+        return attempt with { RetryAt = JobRecord.Cut(now + pause) };
+    }
 
     /// <summary>Returns an exception and its causes as one line of valid Unicode, within the limit.</summary>
     private static string Describe(Exception error)

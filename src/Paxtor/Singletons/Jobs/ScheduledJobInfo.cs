@@ -31,8 +31,8 @@ public sealed record ScheduledJobInfo
     public bool IsRunRequested { get; init; }
 
     /// <summary>
-    /// The node that owns the job and starts its runs. Null if no node that registers it is running, or all of them
-    /// back off after a failure.
+    /// The node that owns the job and starts its runs. Null if no node that registers it is running, and briefly
+    /// while the job passes to another node.
     /// </summary>
     public string? Leader { get; init; }
 
@@ -42,11 +42,15 @@ public sealed record ScheduledJobInfo
     /// <summary>Whether the run in progress has timed out or was cancelled, and has not returned yet.</summary>
     public bool IsStopping { get; init; }
 
-    /// <summary>The last 20 attempts, newest first, including one in progress.</summary>
-    /// <remarks>A full store may keep fewer.</remarks>
+    /// <summary>Up to 20 recent attempts, newest first, including one in progress.</summary>
+    /// <remarks>
+    /// Before an earlier run is dropped, retried runs are reduced to their last two attempts and their latest failure.
+    /// A full store may keep fewer.
+    /// </remarks>
     public IReadOnlyList<ScheduledJobRun> Runs { get; init; } = [];
 
     /// <summary>The last scheduled run, which is all that nodes of older releases record.</summary>
+    [JsonIgnore]
     internal RunRecord? Recorded { get; init; }
 
     /// <summary>The due time of the run in progress. Null between runs.</summary>

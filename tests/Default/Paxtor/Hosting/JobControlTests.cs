@@ -97,7 +97,7 @@ public sealed class JobControlTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public void WithoutMaxRetries_AnotherNodeRetriesAtOnce(bool crashes)
+    public void WithoutMaxRetries_AnotherNodeRetriesAtOnce_OnlyAfterACrash(bool crashes)
     {
         ClusterSingletonOptions options = new() { BackOff = Ten, MaxBackOff = Ten };
         FakeWork a = Waiting(world.A, options);
@@ -107,7 +107,55 @@ public sealed class JobControlTests
         if (crashes)
             Crash(world.A);
         world.Run(5);
-        Assert.Equal(a.Due, b.Due);
+        Assert.Equal(crashes ? a.Due : [], b.Due);
+    }
+
+    [Theory]
+    [InlineData("throws")]
+    [InlineData("times out")]
+    [InlineData("is requested")]
+    public void FailingRun_BacksOffAcrossNodesAndRestarts_AndKeepsALeader(string how)
+    {
+        ClusterSingletonOptions options = new() { RunTimeout = TimeSpan.FromMilliseconds(100) };
+        List<FakeWork> works = [];
+        void StartAll() =>
+            works.AddRange(
+                world.Nodes.Select(node => new FakeWork(node, options, EveryTen)
+                {
+                    Fails = how == "times out" ? null : new IOException(),
+                })
+            );
+        StartAll();
+        world.Run(how == "is requested" ? 5 : 10 * Minute);
+        if (how == "is requested")
+            RunNow();
+        world.Until(() => works.Sum(static w => w.Began.Count) == 7, 2 * Minute);
+        world.Run(5);
+        ScheduledJobInfo job = Info();
+        Assert.NotNull(job.Leader);
+        Assert.InRange((job.NextRetry!.Value - job.Runs[0].Started).TotalSeconds, 22, 31);
+
+        works.ForEach(static w => w.StopElector());
+        world.Run(5);
+        StartAll();
+        world.Run(25);
+        ScheduledJobRun retry = Info().Runs[0];
+        Assert.Equal(8, retry.Attempt);
+        Assert.True(retry.Started >= job.NextRetry);
+    }
+
+    [Theory]
+    [InlineData(3, 3)]
+    [InlineData(25, 18)]
+    public void Retries_ReplaceEachOtherInTheHistory(int earlier, int kept)
+    {
+        FakeWork a = Start(world.A, new() { MaxBackOff = TimeSpan.FromSeconds(5) });
+        world.Until(() => a.Began.Count == earlier, 300 * Minute);
+        a.Fails = new IOException();
+        world.Until(() => a.Began.Count == earlier + 50, 20 * Minute);
+        world.Run(1);
+        Assert.Equal(kept, Info().Runs.Count(static r => r.Outcome == Succeeded));
+        Assert.Equal([50, 49], Info().Runs.Take(2).Select(static r => r.Attempt));
     }
 
     [Fact]

@@ -33,6 +33,10 @@ public sealed class JobTests(Site site)
                 Assert.True(await LiveTests.IsRedAsync(row));
                 await AccessibilityTests.CheckAsync(page);
                 Assert.Equal(1, await CountEventsAsync("A dashboard user requests a run of the job \"export\"."));
+                await page.EvaluateAsync("() => { location.hash = 'overview'; }");
+                await Assertions
+                    .Expect(page.Locator(".alert").Filter(new() { HasText = "1 failing job" }))
+                    .ToContainTextAsync(new Regex("export: Failed.*<b>No disk</b>"));
             },
             DashboardRole.Member
         );
