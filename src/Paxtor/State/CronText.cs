@@ -4,12 +4,13 @@ using Paxtor.Foundation.Text;
 
 namespace Paxtor.State;
 
-/// <summary>Reads the text of a cron expression, and says what to write instead of other dialects.</summary>
+/// <summary>Reads the text of a cron expression, and says what to write instead of a wrong one.</summary>
 internal static partial class CronText
 {
     private const int MaxLength = 200;
     private const string Remedy =
-        "Specify minute, hour, day of month, month and day of week, as in \"0 7 * * MON\": Mondays at 7:00.";
+        "Specify minute, hour, day of month, month and day of week, as in \"0 7 * * MON\": Mondays at 7:00. "
+        + "A field for the second may precede them.";
 
     /// <summary>Takes a leading <c>CRON_TZ=</c> or <c>TZ=</c> off, and leaves one space between the fields.</summary>
     /// <returns>The expression, and the zone of the prefix; null without one.</returns>
@@ -39,7 +40,7 @@ internal static partial class CronText
             );
     }
 
-    /// <exception cref="ArgumentException">It is neither five fields nor a macro such as <c>@daily</c>.</exception>
+    /// <exception cref="ArgumentException">It is not five or six fields, or a macro like <c>@daily</c>.</exception>
     public static CronExpression Parse(string expression)
     {
         CheckLength(expression);
@@ -50,8 +51,15 @@ internal static partial class CronText
                 $"{wrong} with due times. To run work at every start, use AddClusterSingleton without a schedule, or "
                     + "IProcessStart."
             );
-        if (fields.Length != (expression.StartsWith('@') ? 1 : 5))
-            throw new ArgumentException($"{wrong}: it has {fields.Length} fields. {Instead(fields)}");
+        int length = LengthOfTimes(fields);
+        if (length < fields.Length)
+            throw new ArgumentException(
+                $"{wrong}: it has {fields.Length} fields. Write only the times, without a year or the command of a "
+                    + $"crontab line: \"{string.Join(' ', fields[..length])}\"."
+            );
+        bool isComplete = expression.StartsWith('@') ? fields.Length == 1 : fields.Length is 5 or 6;
+        if (!isComplete)
+            throw new ArgumentException($"{wrong}: it has {fields.Length} fields. {Remedy}");
         return TryParse(fields, out string? problem)
             ?? throw new ArgumentException($"{wrong}. {Remedy} {Show(problem!)}");
     }
@@ -60,31 +68,26 @@ internal static partial class CronText
     public static string Show(string text) =>
         string.Concat(text.Take(MaxLength).Select(static c => c is >= ' ' and <= '~' ? c : '\uFFFD'));
 
-    /// <summary>Says what to write instead of an expression with the wrong number of fields.</summary>
-    private static string Instead(string[] fields)
+    /// <summary>Returns the number of fields that precede a year or a command, or else of all.</summary>
+    private static int LengthOfTimes(string[] fields)
     {
-        // EventBridge has no seconds and ends with the year, so its '?' stands one field earlier than that of Quartz.
-        if (
-            fields.Length is 6 or 7
-            && fields is not ([_, _, "?", ..] or [_, _, _, _, "?", _])
-            && TryParse(fields[1..6], out _) is not null
-        )
-            return "Seconds and years, as in Quartz, are not supported. "
-                + $"Write \"{string.Join(' ', fields[1..6])}\", where Sunday is 0 or SUN. "
-                + "For less than a minute, write for example \"@every 30s\".";
-        string[] times = [.. fields.Take(fields is [['@', ..], ..] ? 1 : 5)];
-        return times.Length < fields.Length && TryParse(times, out _) is not null
-            ? "Write only the times, without a year or the command of a crontab line: "
-                + $"\"{string.Join(' ', times)}\", where Sunday is 0 or SUN."
-            : Remedy;
+        // Any other sixth field is a day of the week, even if it is misspelled.
+        if (fields.Length == 6 && !YearOrPath().IsMatch(fields[5]))
+            return fields.Length;
+        int[] lengths = [1, 6, 5];
+        return lengths.FirstOrDefault(
+            n => n < fields.Length && TryParse(fields[..n], out _) is not null,
+            fields.Length
+        );
     }
 
-    private static CronExpression? TryParse(string[] fields, out string? problem)
+    public static CronExpression? TryParse(string[] fields, out string? problem)
     {
         try
         {
             problem = null;
-            return CronExpression.Parse(string.Join(' ', fields));
+            CronFormat format = fields.Length == 6 ? CronFormat.IncludeSeconds : CronFormat.Standard;
+            return CronExpression.Parse(string.Join(' ', fields), format);
         }
         catch (Exception e) when (e is CronFormatException or MissingSeedException)
         {
@@ -107,4 +110,7 @@ internal static partial class CronText
         Timeout.Infinite
     )]
     private static partial Regex ZonePrefix();
+
+    [GeneratedRegex("^([0-9]{4}|[/.~$])", RegexOptions.ExplicitCapture, Timeout.Infinite)]
+    private static partial Regex YearOrPath();
 }

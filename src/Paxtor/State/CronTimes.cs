@@ -60,9 +60,11 @@ internal sealed class CronTimes
         DateTime shown = after + (tomorrow < offset ? tomorrow : offset);
         while (expression.GetNextOccurrence(shown) is { } next)
         {
-            if (MomentOf(next, isSecond) is var due && due > after)
+            DateTime due = MomentOf(next, isSecond);
+            if (due > after)
                 return due;
-            shown = next;
+            // Stepping through each second of a repeated hour would hold up the loop.
+            shown = due.AddMinutes(1) < after ? NextMinute(next).AddSeconds(-1) : next;
         }
 
         return null;
@@ -74,7 +76,7 @@ internal sealed class CronTimes
         // Clocks do not change twice within two days.
         TimeSpan before = zone.GetUtcOffset(shown.AddDays(-1));
         TimeSpan after = zone.GetUtcOffset(shown.AddDays(1));
-        for (; ; shown = shown.AddMinutes(1))
+        for (; ; shown = NextMinute(shown))
         {
             bool isBefore = zone.GetUtcOffset(shown - before) == before;
             bool isAfter = zone.GetUtcOffset(shown - after) == after;
@@ -85,6 +87,8 @@ internal sealed class CronTimes
         }
     }
 
-    // From the end, since @every_second has a field for the seconds.
+    private static DateTime NextMinute(DateTime time) => time.AddSeconds(60 - time.Second);
+
+    // From the end, since the field for the seconds is optional.
     private static string HoursOf(string fields) => fields.Split(' ')[^4];
 }

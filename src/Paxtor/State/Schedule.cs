@@ -34,15 +34,19 @@ public sealed record Schedule
     private Schedule() { }
 
     /// <summary>
-    /// Creates a schedule from a five-field cron expression: minute, hour, day of month, month and day of week. Unlike
-    /// in <c>cron</c>, if both day fields are given, both must match.
+    /// Creates a schedule from a cron expression: an optional second, then minute, hour, day of month, month and day of
+    /// week, where Sunday is 0 or 7. Unlike in <c>cron</c>, if both day fields are given, both must match.
     /// </summary>
     /// <remarks>
     /// <para><c>L</c> is the last day of the month, and <c>MON#1</c> its first Monday. The macros <c>@hourly</c>,
     /// <c>@daily</c>, <c>@weekly</c> (the start of Sunday), <c>@monthly</c> and <c>@yearly</c> are supported.
     /// <c>@every 1h30m</c> is equivalent to <see cref="Every"/>, with the units <c>d</c>, <c>h</c>, <c>m</c>, <c>s</c>
-    /// and <c>ms</c>. Seconds and year fields and <c>@reboot</c> are rejected. Typographic dashes, quotes and stray
-    /// spaces are normalized.</para>
+    /// and <c>ms</c>. Years other than a seventh field of <c>*</c>, and <c>@reboot</c>, are rejected. Typographic
+    /// dashes, quotes and stray spaces are normalized.</para>
+    /// <para>With more than five fields, what other schedulers read differently is rejected, and the error says what
+    /// to write: numbered weekdays in an expression that may be Quartz's (<c>0 0 7 ? * 2</c>), a descending range in
+    /// one that may be Azure's (<c>0 0 22-2 * * *</c>), a weekday step without an end (<c>MON/2</c>), and the format of
+    /// Amazon EventBridge. A second of 0 is dropped, so <c>0 0 2 * * *</c> is stored as <c>0 2 * * *</c>.</para>
     /// <para>At a daylight saving change, a skipped time is due immediately after the change. A repeated time is due
     /// only the first time, unless the hour field is equivalent to <c>*</c> or <c>*/n</c>.</para>
     /// <para>IANA and Windows time zone ids work on every machine, even with invariant globalization or without
@@ -69,7 +73,9 @@ public sealed record Schedule
                 $"The cron expression has the time zone '{prefix}', but the argument is '{CronText.Show(timeZone)}'. "
                     + "Specify only one of them."
             );
-        return CronText.ReadEvery(times) is { } span ? Every(span) : new() { cron = new CronSchedule(times, zone) };
+        return CronText.ReadEvery(times) is { } span
+            ? Every(span)
+            : new() { cron = new CronSchedule(CronDialects.Translate(times), zone) };
     }
 
     /// <summary>Creates a schedule that repeats at a fixed rate, counted from its first use.</summary>

@@ -84,6 +84,42 @@ public sealed class CronTests
     public void ZonePrefix_IsStoredAsTheZone(string expression, string timeZone, string stored) =>
         Assert.Equal(Stored(stored, "Europe/Berlin"), Schedule.Cron(expression, timeZone).Encode());
 
+    /// <summary>Older nodes compute five fields, and keep six without a due time.</summary>
+    [Theory]
+    [InlineData("0 0 2 * * *", "0 2 * * *")]
+    [InlineData("00 30 9 * * 1-5", "30 9 * * 1-5")]
+    [InlineData("0 30 9 * January Monday, Friday", "30 9 * Jan Mon,Fri")]
+    [InlineData("0 0/5 22-2 ? * MON#2 *", "0/5 22-2 ? * MON#2")]
+    [InlineData("0 0 2 ? * 0", "0 2 ? * 0")]
+    [InlineData("0 0 2 L-3 * *", "0 2 L-3 * *")]
+    [InlineData("0 0 2 15W * ?", "0 2 15W * ?")]
+    [InlineData("0 1, 15 * * *", "0 1,15 * * *")]
+    [InlineData("0 22-2 ? * 1/2", "0 22-2 ? * 1/2")]
+    [InlineData("* * * * * *", "* * * * * *")]
+    [InlineData("*/10 * * * * *", "*/10 * * * * *")]
+    [InlineData("30 0 22-2 * * ? *", "30 0 22-2 * * ?")]
+    public void Seconds_AreStoredOnlyIfTheyMatter(string expression, string stored)
+    {
+        Assert.Equal(Stored(stored, "UTC"), Schedule.Cron(expression).Encode());
+        Assert.Equal(Schedule.Cron(stored).Next(Summer), Schedule.Decode(Stored(stored, "UTC")).Next(Summer));
+    }
+
+    /// <summary>Berlin changes its clocks at 01:00 UTC.</summary>
+    [Theory]
+    [InlineData(3, 29, "15,45 30 2 * * *", new[] { 0 })]
+    [InlineData(10, 25, "15,45 30 2 * * *", new[] { -1785, -1755 })]
+    [InlineData(3, 29, "*/10 * * * * *", null)]
+    [InlineData(10, 25, "*/10 * * * * *", null)]
+    public void Seconds_FollowDaylightSaving(int month, int day, string expression, int[]? seconds)
+    {
+        DateTimeOffset change = new(2026, month, day, 1, 0, 0, TimeSpan.Zero);
+        Schedule schedule = Schedule.Cron(expression, "Europe/Berlin");
+        DateTimeOffset[] due = [.. Due(schedule.Next, change.AddSeconds(-4_000.5), change.AddSeconds(4_000))];
+        IEnumerable<int> expected = seconds ?? Enumerable.Range(-400, 801).Select(static n => n * 10);
+        Assert.Equal(expected.Select(s => change.AddSeconds(s)), due);
+        Assert.Equal(due[^1], schedule.Latest(due[0], change.AddSeconds(4_000)));
+    }
+
     [Theory]
     [InlineData("@every 5m", 300)]
     [InlineData("@every 1h30m", 5_400)]
@@ -102,8 +138,18 @@ public sealed class CronTests
     [InlineData("@every 5ms", "between one second and 100 years")]
     [InlineData("@every 99999999999999999999999h", "between one second and 100 years")]
     [InlineData("@reboot", "AddClusterSingleton without a schedule")]
-    [InlineData("0 30 7 ? * MON", "Write \"30 7 ? * MON\"")]
-    [InlineData("0 30 7 * * ? 2030", "Write \"30 7 * * ?\"")]
+    [InlineData("0 30 7 ? * 2-6", "\"0 30 7 ? * MON-FRI\" for Quartz, or \"0 30 7 ? * TUE-SAT\"")]
+    [InlineData("0 30 7 ? * 6#3", "\"0 30 7 ? * FRI#3\" for Quartz")]
+    [InlineData("0 30 7 * * 7L *", "\"0 30 7 * * SATL\" for Quartz, or \"0 30 7 * * SUNL\"")]
+    [InlineData("0 0 22-2 * * *", "\"0 0 0,1,2,22,23 * * *\" for Hangfire")]
+    [InlineData("0 0 7 * * Sat-Sun", "\"0 0 7 * * 0,6\" for Hangfire")]
+    [InlineData("0 0 7 * * 1/2", "List the days")]
+    [InlineData("0 0 7 * * MOM", "Days of week")]
+    [InlineData("60 0 7 * * *", "Seconds")]
+    [InlineData("0 30 7 * * ? 2030", ": \"0 30 7 * * ?\"")]
+    [InlineData("30 7 * * * 2030", ": \"30 7 * * *\"")]
+    [InlineData("cron(0 12 ? * 2 *)", ": \"0 12 ? * MON\"")]
+    [InlineData("30 7 * * * /bin/report", "crontab line: \"30 7 * * *\"")]
     [InlineData("0 12 * * ? *", ": \"0 12 * * ?\"")]
     [InlineData("30 7 * * MON root /bin/report", "crontab line: \"30 7 * * MON\"")]
     [InlineData("@daily /bin/report", "crontab line: \"@daily\"")]

@@ -180,7 +180,7 @@ public sealed class ScheduleTests
 
     [Theory]
     [InlineData("7 o'clock", "UTC", "'7 o'clock' is not a cron expression: it has 2 fields")]
-    [InlineData("0 0 7 * * MON", "UTC", "it has 6 fields")]
+    [InlineData("0 0 7 * * MON 2030", "UTC", "it has 7 fields")]
     [InlineData("0 25 * * *", "UTC", "Hours")]
     [InlineData("H 7 * * *", "UTC", "'H 7 * * *' is not a cron expression")]
     [InlineData("@noon", "UTC", "'@noon' is not a cron expression")]
