@@ -71,11 +71,16 @@ internal sealed class TypeParts(Compilation compilation, Action<INamedTypeSymbol
         {
             AddLibrary((INamedTypeSymbol)type, name);
         }
-        else if (type.ContainingAssembly.Name != "Paxtor" || type.Name == "FaultInfo")
+        else if (type.ContainingAssembly.Name != "Paxtor" || IsPlainRecord((INamedTypeSymbol)type))
         {
             AddObject((INamedTypeSymbol)type, name);
         }
     }
+
+    /// <summary>Unless its fields are kept, it is verified by <c>Equals</c>, which fails for a copied list.</summary>
+    private static bool IsPlainRecord(INamedTypeSymbol type) =>
+        type is { IsRecord: true, IsValueType: false }
+        && type.InstanceConstructors.Any(static c => c.DeclaredAccessibility == Accessibility.Public);
 
     private static string Ranged(string kind, string type) =>
         $"CreateImmutable{kind}Info<{{0}}, {{1}}>(o, new(), {Immutable}{type}.CreateRange)";

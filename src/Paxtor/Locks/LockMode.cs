@@ -1,4 +1,7 @@
+using System.ComponentModel;
 using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Serialization;
 using Paxtor.Foundation.Wire;
 
 namespace Paxtor;
@@ -18,6 +21,25 @@ public readonly record struct LockMode
         Kind = kind;
         Limit = limit;
     }
+
+    /// <summary>Restores a mode from JSON. Public so that a <see cref="JsonSerializerContext"/> can call it.</summary>
+    /// <param name="limit">See <see cref="Limit"/>.</param>
+    /// <param name="name">See <see cref="Name"/>. Older releases write none.</param>
+    /// <exception cref="JsonException">There is no such mode.</exception>
+    [JsonConstructor]
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public LockMode(int limit, string? name = null) =>
+        this = (name, limit) switch
+        {
+            ("exclusive" or null, 0) => Exclusive,
+            ("shared", 0) => Shared,
+            ("upgradeable", 0) => Upgradeable,
+            ("semaphore" or null, > 0) => Semaphore(limit),
+            _ => throw new JsonException(
+                "A lock mode needs the name 'exclusive', 'shared' or 'upgradeable' and no limit, or 'semaphore' and a "
+                    + "positive limit."
+            ),
+        };
 
     /// <summary>A write lock, which admits no other owner.</summary>
     public static LockMode Exclusive => default;
@@ -39,6 +61,9 @@ public readonly record struct LockMode
 
     /// <summary>The maximum number of owners of a semaphore, or 0 for other modes.</summary>
     public int Limit { get; }
+
+    /// <summary>The kind of mode: <c>exclusive</c>, <c>shared</c>, <c>upgradeable</c> or <c>semaphore</c>.</summary>
+    public string Name => Limit > 0 ? "semaphore" : ToString();
 
     internal LockKind Kind { get; }
 

@@ -141,18 +141,22 @@ public abstract class ProcessContext
     /// the actor exits.
     /// </summary>
     /// <param name="callback">The callback. If it throws, the actor exits.</param>
-    /// <param name="delay">The time until the first run.</param>
-    /// <param name="period">The time between the end of one run and the start of the next. Null runs it once.</param>
+    /// <param name="delay">The time until the first run; <see cref="Timeout.InfiniteTimeSpan"/> for never.</param>
+    /// <param name="period">
+    /// The pause between runs, which may be zero. Null or <see cref="Timeout.InfiniteTimeSpan"/> runs it once.
+    /// </param>
     /// <exception cref="ArgumentOutOfRangeException">
-    /// The delay or period is negative, or longer than 49 days.
+    /// The delay or period is negative or longer than 49 days, and not infinite.
     /// </exception>
     public abstract IDisposable StartTimer(Func<ValueTask> callback, TimeSpan delay, TimeSpan? period = null);
 
     /// <inheritdoc cref="StartTimer(Func{ValueTask}, TimeSpan, TimeSpan?)"
     ///     path="/summary|/remarks|/returns|/exception"/>
     /// <param name="callback">The callback. If it throws, the actor exits.</param>
-    /// <param name="delay">The time until the first run.</param>
-    /// <param name="period">The time between the end of one run and the start of the next. Null runs it once.</param>
+    /// <param name="delay">The time until the first run; <see cref="Timeout.InfiniteTimeSpan"/> for never.</param>
+    /// <param name="period">
+    /// The pause between runs, which may be zero. Null or <see cref="Timeout.InfiniteTimeSpan"/> runs it once.
+    /// </param>
     /// <param name="keepAlive">
     /// Whether the timer and its callbacks keep the actor from being moved or deactivated when idle. If false, the
     /// timer pauses for up to a minute after the idle timeout, until no such callback is running.

@@ -14,8 +14,10 @@ public static class ProcessTimerExtensions
     /// The callback. Its token is cancelled when the actor must exit; in a graceful shutdown, it first has time to
     /// finish. If it throws, the actor exits.
     /// </param>
-    /// <param name="delay">The time until the first run.</param>
-    /// <param name="period">The time between the end of one run and the start of the next. Null runs it once.</param>
+    /// <param name="delay">The time until the first run; <see cref="Timeout.InfiniteTimeSpan"/> for never.</param>
+    /// <param name="period">
+    /// The pause between runs, which may be zero. Null or <see cref="Timeout.InfiniteTimeSpan"/> runs it once.
+    /// </param>
     /// <param name="keepAlive">Whether the timer keeps the actor from being moved or deactivated when idle.</param>
     public static IDisposable StartTimer(
         this ProcessContext context,

@@ -137,5 +137,6 @@ internal sealed class JsonMetadata(IJsonTypeInfoResolver? own, IJsonTypeInfoReso
 [JsonSerializable(typeof(Version))]
 [JsonSerializable(typeof(LockKey))]
 [JsonSerializable(typeof(Pid))]
+[JsonSerializable(typeof(Schedule))]
 [JsonSerializable(typeof(Dictionary<string, JsonElement>))]
 internal sealed partial class PrimitiveJson : JsonSerializerContext;

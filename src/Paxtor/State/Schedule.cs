@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json.Serialization;
 using Paxtor.Foundation.Text;
 using Paxtor.Foundation.Wire;
 using Paxtor.State;
@@ -9,7 +10,7 @@ namespace Paxtor;
 /// <summary>Defines when a reminder or scheduled job is due.</summary>
 /// <remarks>
 /// Several missed due times result in one run, for the latest. Each due time is computed from the previous one, not
-/// from the completion of a run.
+/// from the completion of a run. A schedule is serializable, so it can be part of a message or a state.
 /// </remarks>
 /// <example>
 /// <code>
@@ -19,6 +20,7 @@ namespace Paxtor;
 ///     Console.WriteLine(due);
 /// </code>
 /// </example>
+[JsonConverter(typeof(ScheduleJsonConverter))]
 public sealed record Schedule
 {
     private const int MaxDueTimes = 10_000;
@@ -81,7 +83,13 @@ public sealed record Schedule
     /// <summary>Creates a schedule that repeats at a fixed rate, counted from its first use.</summary>
     /// <param name="span">The interval, from 1 s to 100 years, truncated to milliseconds.</param>
     /// <exception cref="ArgumentOutOfRangeException">The interval is out of range.</exception>
-    public static Schedule Every(TimeSpan span) => new() { period = Check(span) };
+    public static Schedule Every(TimeSpan span) =>
+        span == Timeout.InfiniteTimeSpan
+            ? throw new ArgumentOutOfRangeException(
+                nameof(span),
+                "The interval of a schedule cannot be infinite. To run once, use Schedule.In or Schedule.At."
+            )
+            : new() { period = Check(span) };
 
     /// <summary>Creates a schedule that is due once, at the given time.</summary>
     /// <param name="time">The due time, truncated to milliseconds. A past time is due immediately.</param>
@@ -90,7 +98,8 @@ public sealed record Schedule
 
     /// <summary>Creates a schedule that is due once, after a delay that starts when the schedule is used.</summary>
     /// <param name="span">
-    /// The delay, up to 100 years, truncated to milliseconds. Zero or less is due immediately.
+    /// The delay, up to 100 years, truncated to milliseconds. Zero or less is due immediately, which includes
+    /// <see cref="Timeout.InfiniteTimeSpan"/>.
     /// </param>
     /// <exception cref="ArgumentOutOfRangeException">The delay exceeds 100 years.</exception>
     public static Schedule In(TimeSpan span) =>

@@ -1,6 +1,8 @@
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text;
+using System.Text.Json.Serialization;
 using Paxtor.Foundation.Text;
 
 namespace Paxtor;
@@ -21,6 +23,15 @@ public readonly record struct LockFence(LockKey Key, long Token)
 
     /// <summary>Stands in the text before the list of several keys. A single key can be a list too.</summary>
     private const string All = "all ";
+
+    /// <summary>Restores a fence from JSON. Public so that a <see cref="JsonSerializerContext"/> can call it.</summary>
+    /// <param name="key">See <see cref="Key"/>.</param>
+    /// <param name="token">See <see cref="Token"/>.</param>
+    /// <param name="keys">See <see cref="Keys"/>. It only tells several locks from one whose key is a list.</param>
+    [JsonConstructor]
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public LockFence(LockKey key, long token, IReadOnlyList<LockKey>? keys = null)
+        : this(key, token) => IsOfSeveral = keys?.Count > 1;
 
     /// <summary>The key of each lock: several if they were acquired at once, otherwise one.</summary>
     public IReadOnlyList<LockKey> Keys =>

@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace Paxtor;
 
 /// <summary>An owner or waiter in the queue of a lock.</summary>
@@ -22,7 +24,11 @@ public sealed record LockQueueEntry(
     public LockMode Mode { get; init; }
 
     /// <summary>Whether this owner is waiting for readers in order to upgrade to an exclusive lock.</summary>
-    public bool IsUpgrading => UpgradingSince > 0;
+    public bool IsUpgrading
+    {
+        get => UpgradingSince > 0;
+        init => UpgradingSince = value ? long.MaxValue : 0;
+    }
 
     /// <summary>
     /// The other pids under which this waiter's caller holds locks, which it will not release while it waits.
@@ -40,9 +46,12 @@ public sealed record LockQueueEntry(
 
     /// <summary>
     /// The token as of which new shared requests wait for the upgrade of this entry. 0 when it does not wait for one.
+    /// A deserialized entry knows only whether it waits.
     /// </summary>
+    [JsonIgnore]
     internal long UpgradingSince { get; init; }
 
     /// <summary>Whether it is a node that waits to take over a singleton, which is no sign of contention.</summary>
+    [JsonIgnore]
     internal bool IsStandby { get; init; }
 }

@@ -73,10 +73,39 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, ComputedPrope
                 WalkInner(info.KeyType, plain, path);
                 WalkInner(info.ElementType, plain, path);
                 break;
+            case JsonTypeInfoKind.Object when plain.Namespace == nameof(Paxtor):
+                WalkOwn(info, plain, path);
+                break;
             default:
                 WalkObject(info, plain, path);
                 break;
         }
+    }
+
+    // The usual advice is to change the type, which users cannot do with one of Paxtor.
+    private void WalkOwn(JsonTypeInfo info, Type type, string path)
+    {
+        foreach (Type argument in type.GenericTypeArguments)
+            WalkInner(argument, type, path);
+        try
+        {
+            WalkObject(info, type, path);
+        }
+        catch (ContractException)
+        {
+            throw new ContractException($"{path}: this type of Paxtor cannot be serialized as JSON. {Instead(type)}");
+        }
+    }
+
+    private static string Instead(Type own)
+    {
+        if (own == typeof(LockHandle) || own == typeof(LockResult))
+            return "A lock stays with its owner; send LockFence.Of(handle).";
+        if (own == typeof(ReminderChange))
+            return "Send the reminder's name and its Schedule.";
+        return PayloadTypes.IsNative(own)
+            ? "Pass it as a parameter or result of its own, outside other values and states."
+            : "Copy the values that you need into a record of your own.";
     }
 
     // Reading a reference checks its contract. That must fail at startup, and not when a saved state is opened.

@@ -37,7 +37,11 @@ internal sealed class ProcessTimer : HandlerMessage, IDisposable
     )
     {
         ArgumentNullException.ThrowIfNull(callback);
-        ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
+        if (period == Timeout.InfiniteTimeSpan)
+            period = null;
+        bool isEverDue = delay != Timeout.InfiniteTimeSpan;
+        if (isEverDue)
+            ArgumentOutOfRangeException.ThrowIfLessThan(delay, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(delay, TimerLimits.Longest);
         if (period is { } span)
         {
@@ -49,7 +53,7 @@ internal sealed class ProcessTimer : HandlerMessage, IDisposable
             throw new InvalidOperationException(
                 $"{cell.Kind.Name} runs a single task and handles no messages, so it cannot have timers."
             );
-        ProcessTimer timer = new(cell, callback, period) { KeepsAlive = keepAlive };
+        ProcessTimer timer = new(cell, callback, period) { KeepsAlive = keepAlive && isEverDue };
         lock (cell)
         {
             if (cell.Phase >= ProcessPhase.Exiting)

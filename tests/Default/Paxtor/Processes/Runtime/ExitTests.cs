@@ -135,6 +135,20 @@ public sealed class ExitTests
     }
 
     [Fact]
+    public async Task Timer_WithAnInfinitePeriodRunsOnce_AndWithAnInfiniteDelayNever()
+    {
+        await using TestNode node = await TestNode.StartAsync();
+        Board board = new();
+        (_, IProbe probe) = await node.ProbeAsync(board);
+        await probe.StartTimerAsync(Timeout.InfiniteTimeSpan, TimeSpan.Zero, "never");
+        await probe.StartTimerAsync(TimeSpan.Zero, Timeout.InfiniteTimeSpan, "once");
+        await board.Saw("once");
+        await probe.StartTimerAsync(TimeSpan.Zero, TimeSpan.FromMilliseconds(1), "tick");
+        await board.Saw(static l => l.Count(static x => x == "tick") > 3, "four ticks");
+        Assert.Equal(["once"], board.Lines.Where(static l => l is "once" or "never"));
+    }
+
+    [Fact]
     public async Task Timers_RunBetweenMessages_UntilDisposedOfOrEnded()
     {
         await using TestNode node = await TestNode.StartAsync();
