@@ -43,6 +43,7 @@ public sealed partial class OwnTypeTests
         "NameOptions",
         "NodeStartAnswer",
         "StartAnswer",
+        "StoreEngineContext",
         "SupervisorSpec",
     ];
 
@@ -58,7 +59,7 @@ public sealed partial class OwnTypeTests
         ILookup<bool, Type> byRefusal = PublicTypes
             .Where(static t => t.IsValueType || t.GetMethod("<Clone>$") is not null)
             .ToLookup(static t => Refusal(t) is not null);
-        await Assert.AllAsync(byRefusal[false], static type => (Task)SurvivesAsync((dynamic)Sample(type)));
+        await Assert.AllAsync(byRefusal[false], type => (Task)SurvivesAsync((dynamic)Sample(type)));
         Assert.Equal(Refused, byRefusal[true].Select(static t => t.Name).Order(StringComparer.Ordinal));
     }
 
