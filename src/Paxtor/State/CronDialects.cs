@@ -30,7 +30,7 @@ internal static partial class CronDialects
             fields = fields[..6];
         // CronText.Parse says what is wrong with the others.
         if (fields.Length != 6 || CronText.TryParse(fields, out _) is not { } parsed)
-            return expression;
+            return string.Join(' ', fields);
 
         bool mayBeQuartz = hasEveryYear || fields.Contains("?");
         // Cronos lists the values of each field, and omits a second of 0.

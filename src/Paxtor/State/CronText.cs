@@ -74,7 +74,8 @@ internal static partial class CronText
         // Any other sixth field is a day of the week, even if it is misspelled.
         if (fields.Length == 6 && !YearOrPath().IsMatch(fields[5]))
             return fields.Length;
-        int[] lengths = [1, 6, 5];
+        bool hasSecondAndYear = fields.Length == 7 && char.IsAsciiDigit(fields[6][0]);
+        int[] lengths = hasSecondAndYear ? [6] : [1, 6, 5];
         return lengths.FirstOrDefault(
             n => n < fields.Length && TryParse(fields[..n], out _) is not null,
             fields.Length
