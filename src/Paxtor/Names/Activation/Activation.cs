@@ -270,7 +270,7 @@ internal class Activation(NameHost host, StartNameRequest request) : SessionReso
         return true;
     }
 
-    /// <summary>Returns what the predecessor has handed over, once. Called by the process when it starts.</summary>
+    /// <summary>Returns what the predecessor has handed over, once. In the start, or after the exit.</summary>
     public byte[]? TakeHandover()
     {
         byte[]? handed = Request.Handover;

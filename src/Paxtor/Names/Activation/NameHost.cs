@@ -276,8 +276,6 @@ internal sealed class NameHost(NameService service, NameClaims claims)
         // The string of the declaration is in memory anyway. The string of the frame would stay as long as the name.
         ProcessDeclaration? declaration = Runtime.Declarations.Find(request.Class);
         request.Class = declaration?.Name ?? request.Class;
-        if (request.MovesFrom == 0)
-            request.Handover = null;
         return declaration is { Info.HasRecord: true }
             ? new StatefulActivation(this, request, declaration)
             : new Activation(this, request);

@@ -47,8 +47,7 @@ internal sealed record StartNameRequest
     public long MovesFrom { get; init; }
 
     /// <summary>
-    /// What the last process has left for the next. Only a move proves that no other has run in between. Until a
-    /// process takes it, it follows further moves.
+    /// The state that a topic has left for its successor. Only a move proves that no other has run in between.
     /// </summary>
     public byte[]? Handover { get; set; }
 

@@ -71,10 +71,16 @@ internal sealed class StatefulActivation(NameHost host, StartNameRequest request
     }
 
     /// <inheritdoc cref="ActivationReminders.CloseAsync"/>
-    public ValueTask<bool> CloseAsync()
+    public async ValueTask<bool> CloseAsync()
     {
         migration?.Target.Close();
-        return reminders is null ? new(false) : reminders.CloseAsync();
+        byte[]? untaken = TakeHandover();
+        if (reminders is null)
+            return false;
+        // This node stops before the topic has started. If the save fails, the subscribers get a gap.
+        if (untaken is not null && !Session!.IsLost)
+            await state!.SaveOnLoopAsync(untaken, TopicActor.WakeUp).ConfigureAwait(false);
+        return await reminders.CloseAsync().ConfigureAwait(false);
     }
 
     public void OnRecordChanged() => reminders!.ScheduleNext();

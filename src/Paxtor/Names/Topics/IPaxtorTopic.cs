@@ -94,8 +94,8 @@ public interface IPaxtorTopic<T>
 /// token was cancelled, and one that runs for over a second while both its actor and the topic move. If the actor's
 /// node crashes, up to 256 messages in flight become a gap. If the topic's node fails, the gap arrives with the next
 /// message, or within about a minute.</para>
-/// <para>A gap whose handler did not finish is repeated, at most 5 s apart. After ten attempts, it is dropped with a
-/// logged error as soon as a later message waits. It is not repeated if the handler failed by reading its
+/// <para>A gap is repeated until its handler finishes. Later messages wait for about 15 s; then they pass it, and the
+/// pauses grow to 10 minutes. It is not repeated if the handler failed by reading its
 /// <see cref="PaxtorTopicMessage{T}.Value"/>.</para>
 /// </remarks>
 /// <typeparam name="T">The message type.</typeparam>

@@ -53,7 +53,7 @@ internal sealed class TopicActor(ProcessContext context)
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(45);
 
     /// <summary>Restarts a topic that nobody calls, to tell its actors of a crash or to remove its state.</summary>
-    private static readonly ReminderChange WakeUp = ReminderChange.Set("wake", Schedule.Every(TimeSpan.FromMinutes(1)));
+    public static readonly ReminderChange WakeUp = ReminderChange.Set("wake", Schedule.Every(TimeSpan.FromMinutes(1)));
 
     /// <summary>How long an exit waits to learn how far the subscribed actors have come.</summary>
     public static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(2);
@@ -82,7 +82,7 @@ internal sealed class TopicActor(ProcessContext context)
 
     private ActivationState State => Name.State!;
 
-    private bool IsDelivering => subscribers.Values.Any(s => s.Progress.Handled < log.Head);
+    private bool IsDelivering => subscribers.Values.Any(s => s.Progress.IsBehind(log.Head));
 
     public static void Configure(NameOptions options) =>
         (options.IdleTimeout, options.MaxStateBytes, options.OnLost) = (
@@ -291,7 +291,12 @@ internal sealed class TopicActor(ProcessContext context)
     private ValueTask OnTickAsync()
     {
         if (IsDelivering)
+        {
             Name.MarkUsed();
+            // No message may come to wake those whose gap is postponed.
+            WakeSubscribers();
+        }
+
         log.Trim(Oldest(headAtTick));
         if (unread < headAtTick)
             unread = null;

@@ -76,6 +76,12 @@ internal sealed class TopicInbox<T>(TopicFeeds<T> feeds, ProcessCell actor, Lock
         // The topic is ahead if it was idle, or the actor was unsubscribed for a while.
         if (reader is null || Progress.Handled < known.Handled)
             reader = new(feeds, key, known);
+        if (known.NeedsGap)
+        {
+            lock (reader)
+                reader.RepeatGap();
+        }
+
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(withdrawn, Actor.Stopping);
         Delivery? delivery = null;
         try
@@ -83,11 +89,8 @@ internal sealed class TopicInbox<T>(TopicFeeds<T> feeds, ProcessCell actor, Lock
             while (true)
             {
                 await posted.WaitAsync(stop.Token).ConfigureAwait(true);
-                if (
-                    !(reader.Progress.Handled < upTo)
-                    || Actor.Stopping.IsCancellationRequested
-                    || withdrawn.IsCancellationRequested
-                )
+                bool isOver = Actor.Stopping.IsCancellationRequested || withdrawn.IsCancellationRequested;
+                if (isOver || !reader.Progress.IsBehind(upTo))
                     break;
                 await reader.WaitAsync(stop.Token).ConfigureAwait(true);
                 stop.Token.ThrowIfCancellationRequested();
@@ -106,8 +109,9 @@ internal sealed class TopicInbox<T>(TopicFeeds<T> feeds, ProcessCell actor, Lock
         lock (reader)
         {
             reader.Dispose();
-            bool hasNews = reader.Progress != known || delivery is { HasBegun: true };
-            return hasNews || Actor.Phase < ProcessPhase.Exiting ? reader.Progress : null;
+            TopicProgress reached = reader.Progress;
+            bool hasMoved = reached.Handled != known.Handled || reached.Offered != known.Offered;
+            return hasMoved || delivery is { HasBegun: true } || Actor.Phase < ProcessPhase.Exiting ? reached : null;
         }
     }
 
@@ -127,7 +131,7 @@ internal sealed class TopicInbox<T>(TopicFeeds<T> feeds, ProcessCell actor, Lock
     private async Task WaitForHandlerAsync(CancellationToken withdrawn)
     {
         TimeSpan patience = (TopicActor.StopTimeout + feeds.Service.Loop.StallAllowance) / 2;
-        while (Progress.IsUncertain && !posted.IsCompleted)
+        while (Progress.IsUnfinished && !posted.IsCompleted)
         {
             await Task.WhenAny(posted, Task.Delay(patience, Actor.Time, CancellationToken.None)).ConfigureAwait(true);
             if (withdrawn.IsCancellationRequested || Actor.ClusterName is { IsHeld: false })
@@ -149,6 +153,8 @@ internal sealed class TopicInbox<T>(TopicFeeds<T> feeds, ProcessCell actor, Lock
 
         protected override async ValueTask Handle(ProcessCell cell)
         {
+            // Without this token, an exit in response to a cancellation would count as the handler's own choice.
+            _ = cell.MessageToken;
             HandlerToken token = cell.BeginToken(out long use);
             long begun = cell.Time.GetTimestamp();
             while (cell is { Phase: ProcessPhase.Running, ClusterName.IsHeld: true } && Take() is { } message)
@@ -157,7 +163,7 @@ internal sealed class TopicInbox<T>(TopicFeeds<T> feeds, ProcessCell actor, Lock
                 if (!hasFinished)
                     break;
                 lock (reader)
-                    reader.MarkHandled();
+                    reader.MarkHandled(message);
                 // Each message of a reentrant class needs a call chain of its own.
                 if (cell.Kind.IsReentrant || (cell.Waiting > 0 && cell.Time.GetElapsedTime(begun) > Slice))
                     break;
@@ -171,7 +177,7 @@ internal sealed class TopicInbox<T>(TopicFeeds<T> feeds, ProcessCell actor, Lock
         {
             lock (reader)
             {
-                if (stopped.IsCancellationRequested || !(reader.Progress.Handled < upTo))
+                if (stopped.IsCancellationRequested || !reader.Progress.IsBehind(upTo))
                     return null;
                 HasBegun |= reader.TryRead(out PaxtorTopicMessage<T>? next);
                 return next;

@@ -32,12 +32,22 @@ internal readonly record struct TopicProgress(TopicPosition Handled, TopicPositi
 {
     public bool IsUncertain => Handled < Offered;
 
+    /// <summary>
+    /// Whether its handler has not finished the last gap. This is no position, since later messages may pass that gap.
+    /// </summary>
+    public bool NeedsGap { get; init; }
+
+    /// <summary>Whether a handler has begun and not finished, so that a gap comes next.</summary>
+    public bool IsUnfinished => IsUncertain || NeedsGap;
+
+    public bool IsBehind(TopicPosition goal) => NeedsGap || Handled < goal;
+
     public static TopicProgress Read(ReadOnlySpan<byte> bytes)
     {
         TopicProgressProto read = TopicProgressProto.Read(bytes);
-        return new(TopicPosition.Read(read.Handled), TopicPosition.Read(read.Offered));
+        return new(TopicPosition.Read(read.Handled), TopicPosition.Read(read.Offered)) { NeedsGap = read.NeedsGap };
     }
 
     public byte[] Encode(LockKey actor = default) =>
-        new TopicProgressProto(Handled.Encode(), Offered.Encode(), actor.Encoded).ToArray();
+        new TopicProgressProto(Handled.Encode(), Offered.Encode(), actor.Encoded, NeedsGap).ToArray();
 }

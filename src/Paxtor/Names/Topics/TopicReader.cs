@@ -30,7 +30,7 @@ internal sealed class TopicReader<T>(TopicFeeds<T> feeds, LockKey key, TopicProg
 
     /// <summary>Waits until <see cref="TryRead"/> has something, or the token is cancelled.</summary>
     public ValueTask WaitAsync(CancellationToken cancellationToken) =>
-        Join() is var joined && progress.IsUncertain
+        Join() is var joined && progress.IsUnfinished
             ? default
             : joined.Log.WaitAsync(progress.Offered, cancellationToken);
 
@@ -48,7 +48,7 @@ internal sealed class TopicReader<T>(TopicFeeds<T> feeds, LockKey key, TopicProg
                 cancellationToken.ThrowIfCancellationRequested();
                 if (TryRead(out PaxtorTopicMessage<T>? message))
                 {
-                    MarkHandled();
+                    MarkHandled(message);
                     yield return message;
                 }
                 else
@@ -69,15 +69,20 @@ internal sealed class TopicReader<T>(TopicFeeds<T> feeds, LockKey key, TopicProg
     {
         message = null;
         TopicPosition position = progress.Offered;
-        if (feed is null || !(progress.IsUncertain || feed.Log.TryRead(ref position, out message)))
+        if (feed is null || !(progress.IsUnfinished || feed.Log.TryRead(ref position, out message)))
             return false;
         progress = progress with { Offered = position };
-        if (message is not { IsGap: false })
-            message = feed.ReportGap();
+        if (message is { IsGap: false })
+            return true;
+        message = feed.ReportGap();
+        progress = new(position, position) { NeedsGap = true };
         return true;
     }
 
-    public void MarkHandled() => progress = progress with { Handled = progress.Offered };
+    public void MarkHandled(PaxtorTopicMessage<T> message) =>
+        progress = message.IsGap ? progress with { NeedsGap = false } : progress with { Handled = progress.Offered };
+
+    public void RepeatGap() => progress = progress with { NeedsGap = true };
 
     /// <summary>Leaves its feed, until it joins or waits again.</summary>
     public void Dispose()

@@ -1,3 +1,4 @@
+using Paxtor.Foundation.Time;
 using Paxtor.Processes;
 
 namespace Paxtor.Names;
@@ -12,7 +13,10 @@ namespace Paxtor.Names;
 internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, LockKey actor)
 {
     /// <summary>How often a gap whose handler fails is offered while later messages wait behind it.</summary>
-    private const int GapAttempts = 10;
+    private const int GapAttempts = 12;
+
+    /// <summary>The pauses after that. They are long, since a handler may throw at every gap.</summary>
+    private static readonly Backoff GapPauses = Backoff.FromSeconds(10, 600);
 
     private readonly CancellationTokenSource cancelled = new();
     private readonly LockKey name = topic.ClusterName!.Key;
@@ -22,6 +26,7 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
     private (Pid Pid, long At) offered;
     private TopicPosition goal;
     private int failedGaps;
+    private long gapFailedAt;
 
     public TopicProgress Progress { get; set; }
 
@@ -53,6 +58,11 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
         }
     }
 
+    private bool IsGapPostponed =>
+        failedGaps >= GapAttempts && topic.Time.GetElapsedTime(gapFailedAt) < GapPauses.Delay(failedGaps - GapAttempts);
+
+    private bool HasWork => Progress.Handled < goal || (Progress.NeedsGap && !IsGapPostponed);
+
     private ITopicRelay Relay =>
         topic.Runtime.Processes.Get<ITopicRelay>(ProcessRef.Named(DeclaredTopic.Relay, OffersOn!));
 
@@ -63,7 +73,7 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
     {
         NameService service = (NameService)topic.Runtime.ClusterNames!;
         using TopicRetries retries = new(service, name, actor);
-        while (Progress.Handled < goal && topic.Phase < ProcessPhase.Exiting && !cancelled.IsCancellationRequested)
+        while (HasWork && topic.Phase < ProcessPhase.Exiting && !cancelled.IsCancellationRequested)
         {
             // The connection to a dead node may seem open, and what is offered through it counts as lost.
             if (service.Cache.Find(spec) is { } last && service.Members.OwnerOf(last) is not { HasLeft: false })
@@ -80,8 +90,7 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
                         cancelled.Token
                     )
                     .ConfigureAwait(true);
-                AbandonGapIfBlocking(service);
-                if (failedGaps == 0)
+                if (!Progress.NeedsGap || IsGapPostponed)
                     retries.Reset();
                 else
                     await retries
@@ -95,13 +104,16 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
         }
     }
 
-    private void AbandonGapIfBlocking(NameService service)
+    private void OnReply(TopicProgress reached, bool hasSkippedGap)
     {
-        if (failedGaps < GapAttempts || !(Progress.Offered < log.Head))
+        Progress = reached with { NeedsGap = reached.NeedsGap || hasSkippedGap };
+        offered = default;
+        if (!Progress.NeedsGap)
+            failedGaps = 0;
+        if (!reached.NeedsGap)
             return;
-        TopicTelemetry.GapAbandoned(service.Log, actor, name, failedGaps);
-        Progress = Progress with { Handled = Progress.Offered };
-        failedGaps = 0;
+        failedGaps++;
+        gapFailedAt = topic.Time.GetTimestamp();
     }
 
     private async ValueTask<bool> OfferAsync(Pid pid, int count)
@@ -118,14 +130,15 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
         // If its relay remembers no earlier offer, none has arrived.
         TopicProgress known = offered.Pid == pid ? new(before.Handled, before.Handled) : before;
         OffersOn = pid.Node;
+        bool skipsGap = IsGapPostponed;
+        known = known with { NeedsGap = before.NeedsGap && !skipsGap };
         try
         {
             byte[] reply = await Relay
                 .DeliverAsync(name.Encoded.ToArray(), pid, known.Encode(), Progress.Offered.Encode(), cancelled.Token)
                 .ConfigureAwait(true)
                 ?? throw DeliveryErrors.NotFound(pid);
-            Progress = TopicProgress.Read(reply);
-            offered = default;
+            OnReply(TopicProgress.Read(reply), skipsGap);
         }
         catch (Exception e) when (WasNotDelivered(e))
         {
@@ -142,7 +155,6 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
             OffersOn = null;
         }
 
-        failedGaps = before.IsUncertain && Progress == before ? failedGaps + 1 : 0;
         // As in TopicActor.ReadAsync.
         if (Progress.Offered > log.Head)
             log.Append(new(Progress.Offered.Epoch + 1, 0));

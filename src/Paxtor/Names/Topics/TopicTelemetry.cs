@@ -62,14 +62,6 @@ internal static partial class TopicTelemetry
     [LoggerMessage(EventId = 393, Level = LogLevel.Debug, Message = "The topic {Topic} could not withdraw its offers.")]
     public static partial void NotWithdrawn(ILogger log, Exception error, LockKey topic);
 
-    [LoggerMessage(
-        EventId = 394,
-        Level = LogLevel.Error,
-        Message = "The actor {Subscriber} has failed to handle a gap of the topic {Topic} {Attempts} times, and "
-            + "continues without it, because later messages are waiting. Its data may be out of date."
-    )]
-    public static partial void GapAbandoned(ILogger log, LockKey subscriber, LockKey topic, int attempts);
-
-    [LoggerMessage(EventId = 395, Level = LogLevel.Debug, Message = "The topic {Topic} could not save its positions.")]
+    [LoggerMessage(EventId = 394, Level = LogLevel.Debug, Message = "The topic {Topic} could not save its positions.")]
     public static partial void NotSaved(ILogger log, Exception error, LockKey topic);
 }

@@ -208,6 +208,10 @@ internal sealed class ActivationState(
         );
     }
 
+    /// <summary>Saves to the coordination store for an actor that has exited.</summary>
+    public ValueTask<SaveResult> SaveOnLoopAsync(ReadOnlyMemory<byte> value, ReminderChange change) =>
+        ChangeOnLoopAsync(record => WithChanges(WithValue(record, value), [change]));
+
     private async ValueTask<SaveResult> ChangeOnLoopAsync(Func<StateRecord, StateRecord> change)
     {
         SaveResult result = await writer.SaveAsync(change).ConfigureAwait(false);

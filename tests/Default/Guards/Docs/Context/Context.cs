@@ -82,8 +82,10 @@ public sealed class ShopContext : DbContext
 
 public interface IChatHistory
 {
-    Task<int> CountUnreadAsync(CancellationToken cancellationToken);
+    Task<Tally> RecountAsync(string user, CancellationToken cancellationToken);
 }
+
+public readonly record struct Tally(int Count, long RecountedUpTo);
 
 public sealed class ChatHub : Microsoft.AspNetCore.SignalR.Hub;
 

@@ -29,7 +29,9 @@ public sealed class Backplane(INames names, IHubContext<ChatHub> hub) : Backgrou
 {
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        await foreach (var message in await names.GetTopic<Push>("all").SubscribeAsync(stoppingToken))
+        var messages = await names.GetTopic<Push>("all").SubscribeAsync(stoppingToken);
+        await hub.Clients.All.SendAsync("reload", stoppingToken);
+        await foreach (var message in messages)
         {
             if (message.IsGap)
                 await hub.Clients.All.SendAsync("reload", stoppingToken);

@@ -82,6 +82,9 @@ public sealed class TopicWebTests : IAsyncLifetime
             return Array.TrueForAll(clients, static c => c.Count > 0);
         });
 
+        // A client that was there first has been told to reload, instead of getting a probe.
+        foreach (ChannelReader<string> client in clients)
+            await client.ReadAsync();
         await PushAsync("elsewhere", "secret");
         await PushAsync("lobby", "one");
         await ExpectAsync("one");

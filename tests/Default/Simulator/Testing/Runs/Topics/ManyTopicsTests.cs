@@ -56,15 +56,37 @@ public sealed class ManyTopicsTests
     }
 
     [Fact]
-    public void Topics_that_find_no_successor_save_their_positions()
+    public void Topics_whose_successor_does_not_answer_save_their_positions()
     {
         Listen();
         Publish("one");
+        long withoutSaves = Revision() + goes.NameService!.Host.Count + 10;
         cluster.Partition([stays.Name], [goes.Name]);
         goes.Leave();
         Pass(30);
+        Assert.True(Revision() > withoutSaves);
         Publish("two");
         Assert.Equal([.. Enumerable.Repeat("one", Count), .. Enumerable.Repeat("two", Count)], heard);
+    }
+
+    [Fact]
+    public void Topics_whose_successor_stops_before_they_start_cause_no_gap()
+    {
+        ForEach(i => stays.Names.GetTopic<string>(i).AddSubscriberAsync<IScribe>(i));
+        Publish("one");
+        goes.Leave();
+        for (int step = 0; !stays.NameService!.Host.All.Any(static a => a.Request.Handover is not null); step++)
+        {
+            Assert.InRange(step, 0, 10_000);
+            cluster.Simulation.RunFor(TimeSpan.FromMicroseconds(50));
+        }
+
+        stays.Leave();
+        Pass(15);
+        stays.Start();
+        Pass(5);
+        Publish("two");
+        ForEach(async i => Assert.Equal("one two ", await stays.Names.Get<IScribe>(i).ReadAsync()));
     }
 
     [Fact]

@@ -135,6 +135,7 @@ public sealed class TopicOutageTests
     [Theory]
     [InlineData("hang", "(gap)")]
     [InlineData("return early", "(gap)")]
+    [InlineData("exit early", "(gap)")]
     [InlineData("work 2150", "work 2150")]
     public void A_shutdown_leaves_a_gap_only_for_a_handler_that_it_cancels(string text, string saved)
     {
@@ -155,23 +156,21 @@ public sealed class TopicOutageTests
         Run(other, async () => Assert.Equal($"{saved} next ", await other.Names.Get<IScribe>(scribe).ReadAsync()));
     }
 
-    [Fact]
-    public void A_gap_is_repeated_with_pauses_until_its_handler_finishes()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_gap_that_keeps_failing_lets_messages_pass_and_is_repeated_until_it_is_handled(bool topicMoves)
     {
-        PublishAtOnce("gaps fail 20 times", "throw");
+        PublishAtOnce("gaps fail 14 times", "throw", "next");
         Pass(10);
-        Assert.DoesNotContain("(gap)", Saved(), StringComparison.Ordinal);
-        Pass(60);
-        AssertSaved($"gaps fail 20 times {new string('!', 20)}(gap) ");
-    }
-
-    [Fact]
-    public void A_gap_that_keeps_failing_does_not_block_later_messages()
-    {
-        PublishAtOnce("gaps fail 20 times", "throw", "next");
-        Pass(10);
-        AssertSaved($"gaps fail 20 times {new string('!', 10)}next ");
-        Assert.Equal(1, log.CountOf("continues without it"));
+        Assert.DoesNotContain("next", Saved(), StringComparison.Ordinal);
+        Pass(6);
+        string passed = $"gaps fail 14 times {new string('!', 12)}next ";
+        AssertSaved(passed);
+        if (topicMoves)
+            host.Leave();
+        Pass(180);
+        Run(other, async () => Assert.Equal($"{passed}!!(gap) ", await other.Names.Get<IScribe>(scribe).ReadAsync()));
     }
 
     [Fact]
@@ -267,18 +266,16 @@ public sealed class TopicOutageTests
             if (message.IsGap)
                 await FailIfAskedAsync(message);
             if ($"{message}".Split(' ') is ["work", string milliseconds])
-                await Task.Delay(
-                    TimeSpan.FromMilliseconds(int.Parse(milliseconds, null)),
-                    context.Time,
-                    cancellationToken
-                );
+                await context.WorkAsync(int.Parse(milliseconds, null)).WaitAsync(cancellationToken);
             if ($"{message}" == "throw later")
-                await Task.Delay(TimeSpan.FromSeconds(4), context.Time, cancellationToken);
+                await context.WorkAsync(4000);
             if ($"{message}" is "throw" or "throw later")
                 throw new InvalidOperationException("A handler fails.");
-            if ($"{message}" == "return early")
+            if ($"{message}" is "return early" or "exit early")
             {
                 await Task.WhenAny(new TaskCompletionSource().Task.WaitAsync(cancellationToken));
+                if ($"{message}" == "exit early")
+                    context.Exit();
                 return;
             }
 
@@ -295,7 +292,7 @@ public sealed class TopicOutageTests
         private async Task FailIfAskedAsync(PaxtorTopicMessage<string> gap)
         {
             string saved = state.Value ?? "";
-            if (!saved.StartsWith("gaps", StringComparison.Ordinal) || saved.Count('!') == 20)
+            if (!saved.StartsWith("gaps", StringComparison.Ordinal) || saved.Count('!') == 14)
                 return;
             await state.SaveAsync(saved + "!");
             throw new IOException(saved.Contains("are read", StringComparison.Ordinal) ? gap.Value : "No reload.");
