@@ -206,7 +206,9 @@ public sealed class SimulatedLoop : EventLoop
     {
         Task inline = new(() => Execute(work, state));
         inline.RunSynchronously(TaskScheduler.Default);
+#pragma warning disable VSTHRD002 // It has completed.
         inline.GetAwaiter().GetResult();
+#pragma warning restore VSTHRD002
     }
 
     private void Execute(Action<object?> work, object? state)

@@ -43,8 +43,9 @@ public sealed class ClusterSingletonOptions
     /// <summary>The initial backoff after the service fails, which must be positive. The default is 1 s.</summary>
     /// <remarks>
     /// It doubles with each consecutive failure, up to <see cref="MaxBackOff"/>, and jitter shortens it by up to 25%.
-    /// For a scheduled job, it applies to all nodes, survives restarts, and starts anew at each due time. Without a
-    /// schedule, only the node that failed backs off, so another can take over immediately.
+    /// For a scheduled job, it applies to all nodes, survives restarts, and delays no due time. It resets after a
+    /// success, and with <see cref="MaxRetries"/> at each due time. Without a schedule, only the node that failed backs
+    /// off, so another can take over immediately.
     /// </remarks>
     public TimeSpan BackOff { get; set; } = TimeSpan.FromSeconds(1);
 

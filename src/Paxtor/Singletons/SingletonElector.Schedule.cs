@@ -263,7 +263,7 @@ internal sealed partial class SingletonElector
         (TenureEndKind kind, Exception? error) = end;
         SingletonMetrics.Ran(registration, took, kind);
         now = JobRecord.Cut(locks.Loop.Time.GetUtcNow());
-        JobAttempt? after = rules.After(attempt, kind, stopping, now);
+        JobAttempt? after = rules.After(journal.Record, attempt, kind, stopping, now);
         TimeSpan? pause = ReportEnd(hold, attempt, end, after?.RetryAt - now, took);
         if (
             after is null

@@ -28,6 +28,8 @@ internal static partial class CronDialects
         bool hasEveryYear = fields.Length == 7 && fields[6] == "*";
         if (hasEveryYear)
             fields = fields[..6];
+        if (fields.Length == 6)
+            fields = [Once(fields[0], 60), Once(fields[1], 60), Once(fields[2], 24), .. fields[3..]];
         // CronText.Parse says what is wrong with the others.
         if (fields.Length != 6 || CronText.TryParse(fields, out _) is not { } parsed)
             return string.Join(' ', fields);
@@ -37,11 +39,15 @@ internal static partial class CronDialects
         string[] values = ["0", .. parsed.ToString().Split(' ')];
         values = values[^6..];
         string? doubt = AboutOpenStep(fields[5])
-            ?? (mayBeQuartz ? AboutDayNumbers(fields) : AboutRanges(fields, values));
+            ?? (mayBeQuartz ? AboutDayNumbers(fields) : null)
+            ?? (fields.Contains("?") ? null : AboutRanges(fields, values));
         if (doubt is not null)
             throw Ambiguous(expression, doubt);
         return string.Join(' ', values[0] == "0" ? fields[1..] : fields);
     }
+
+    /// <summary>Rewrites a step over a whole field, such as every 60th minute, which Cronos rejects.</summary>
+    private static string Once(string field, int size) => field == $"*/{size}" || field == $"0/{size}" ? "0" : field;
 
     private static ArgumentException Ambiguous(string expression, string reason) =>
         new($"The cron expression '{CronText.Show(expression)}' is ambiguous: {reason}");
@@ -56,8 +62,8 @@ internal static partial class CronDialects
     private static string? AboutDayNumbers(string[] fields)
     {
         MatchCollection numbers = DayNumber().Matches(fields[5]);
-        // Quartz has no day 0.
-        if (numbers.Count == 0 || numbers.Any(static n => ValueOf(n.Value) == 0))
+        // Quartz has no day 0, and 1-7 is the whole week in all dialects.
+        if (numbers.Count == 0 || fields[5] == "1-7" || numbers.Any(static n => ValueOf(n.Value) == 0))
             return null;
         return "day 1 of the week is Sunday in Quartz, but Monday in Hangfire and Spring. Write "
             + $"{WithDayNames(fields, sunday: 1)} for Quartz, or {WithDayNames(fields, sunday: 0)} for the others.";

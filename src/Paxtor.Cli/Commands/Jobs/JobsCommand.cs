@@ -24,7 +24,7 @@ internal static class JobsCommand
         """;
 
     private const string ShowDescription = """
-        Shows a job with its next due times and its last 20 attempts.
+        Shows a job with its next due times and up to 20 recent attempts.
 
         Exit codes: 0 shown; 64 usage error; 65 its record is unreadable; 66 no such job; 69 no quorum; 78 invalid
         configuration.

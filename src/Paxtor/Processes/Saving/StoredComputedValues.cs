@@ -18,7 +18,7 @@ internal static class StoredComputedValues
         if (unread.Rests is [])
             return;
         HashSet<JsonPropertyInfo> kept = [];
-        HashSet<string>? storedNames = null;
+        Dictionary<JsonPropertyInfo, bool> lacksInput = [];
         foreach (Rest rest in unread.Rests)
         {
             foreach ((string name, JsonElement stored) in rest.Values)
@@ -34,8 +34,9 @@ internal static class StoredComputedValues
                 }
 
                 // If all its inputs are stored, the value differs for a harmless reason, such as the time.
-                storedNames ??= new(NamesIn(JsonElement.Parse(state, json.States.Syntax)), rest.Names);
-                if (isOldVersion || !storedNames.IsSupersetOf(DataOf(rest.Info).Select(static p => p.Name)))
+                if (!lacksInput.ContainsKey(computed))
+                    lacksInput[computed] = LacksInput(JsonElement.Parse(state, json.States.Syntax), name, rest);
+                if (isOldVersion || lacksInput[computed])
                     unread.Dropped.Add(UnreadMembers.Describe(rest.Info.Type, name, stored));
             }
         }
@@ -59,13 +60,18 @@ internal static class StoredComputedValues
         return inputs is [{ Member: MethodInfo only }] && DataOf(type).Any(p => GetterOf(p)?.Name == only.Name);
     }
 
-    private static IEnumerable<string> NamesIn(JsonElement value) =>
-        value.ValueKind switch
-        {
-            JsonValueKind.Array => value.EnumerateArray().SelectMany(NamesIn),
-            JsonValueKind.Object => value.EnumerateObject().SelectMany(static m => NamesIn(m.Value).Append(m.Name)),
-            _ => [],
-        };
+    /// <summary>Whether a stored object has the computed property, but not all the data of its type.</summary>
+    private static bool LacksInput(JsonElement value, string computed, Rest rest)
+    {
+        if (value.ValueKind == JsonValueKind.Array)
+            return value.EnumerateArray().Any(item => LacksInput(item, computed, rest));
+        if (value.ValueKind != JsonValueKind.Object)
+            return false;
+        HashSet<string> names = new(value.EnumerateObject().Select(static m => m.Name), rest.Names);
+        if (names.Contains(computed) && !names.IsSupersetOf(DataOf(rest.Info).Select(static p => p.Name)))
+            return true;
+        return value.EnumerateObject().Any(member => LacksInput(member.Value, computed, rest));
+    }
 
     private static bool Differs(JsonElement stored, JsonPropertyInfo computed, object owner, JsonSerializerOptions json)
     {

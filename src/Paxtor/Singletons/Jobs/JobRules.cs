@@ -86,7 +86,7 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
             Attempt = attempt.Number,
             Node = node,
         };
-        job = With(job, WithRetry(attempt, now)) with { Runs = [run, .. job.Runs], Stop = RunStop.None };
+        job = With(job, WithRetry(job, attempt, now)) with { Runs = [run, .. job.Runs], Stop = RunStop.None };
         if (job.Runs.Length > JobRecord.MaxRuns)
             job = job.WithShorterHistory();
         if (attempt.Trigger != ScheduledJobTrigger.Schedule)
@@ -96,11 +96,18 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
     }
 
     /// <summary>Returns an attempt as it is after its end. Null if it has completed.</summary>
+    /// <param name="job">The record of the job.</param>
     /// <param name="attempt">The attempt.</param>
     /// <param name="end">How it ended.</param>
     /// <param name="isShutdown">Whether its node shuts down gracefully, which is no fault of the job.</param>
     /// <param name="now">The present time.</param>
-    public JobAttempt? After(JobAttempt attempt, TenureEndKind end, bool isShutdown, DateTimeOffset now) =>
+    public JobAttempt? After(
+        JobRecord job,
+        JobAttempt attempt,
+        TenureEndKind end,
+        bool isShutdown,
+        DateTimeOffset now
+    ) =>
         end == TenureEndKind.Completed ? null
         : end == TenureEndKind.Stopped && isShutdown
             ? attempt with
@@ -108,7 +115,7 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
                 Counted = attempt.Counted - 1,
                 RetryAt = Retries ? now : null,
             }
-        : WithRetry(attempt with { Threw = end == TenureEndKind.Faulted }, now);
+        : WithRetry(job, attempt with { Threw = end == TenureEndKind.Faulted }, now);
 
     /// <summary>Records the end of an attempt.</summary>
     /// <param name="job">The record of the job.</param>
@@ -179,15 +186,23 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
             };
 
     /// <summary>Sets the time before which no node retries an attempt that has not completed.</summary>
-    private JobAttempt WithRetry(JobAttempt attempt, DateTimeOffset now)
+    private JobAttempt WithRetry(JobRecord job, JobAttempt attempt, DateTimeOffset now)
     {
         if (!IsRetried(attempt))
             return attempt with { RetryAt = null };
         // One lost node says nothing about the job, but limited retries must not be used up in a hurry.
         bool isFailover = !attempt.Threw && attempt.Counted == 1 && options.MaxRetries is null;
-        TimeSpan pause = isFailover ? TimeSpan.Zero : FailureBackoff.Pause(options, attempt.Counted, random);
+        // Otherwise, a job that is due every few seconds would never get beyond the shortest pauses.
+        int failures = attempt.Counted + (options.MaxRetries is null ? EarlierFailures(job, attempt) : 0);
+        TimeSpan pause = isFailover ? TimeSpan.Zero : FailureBackoff.Pause(options, failures, random);
         return attempt with { RetryAt = JobRecord.Cut(now + pause) };
     }
+
+    /// <summary>Counts the failed attempts of other runs since the last success.</summary>
+    private static int EarlierFailures(JobRecord job, JobAttempt attempt) =>
+        job
+            .Runs.TakeWhile(static r => r.Outcome != ScheduledJobOutcome.Succeeded)
+            .Count(r => r.Outcome == ScheduledJobOutcome.Failed && r.Due != attempt.Due);
 
     /// <summary>Returns an exception and its causes as one line of valid Unicode, within the limit.</summary>
     private static string Describe(Exception error)

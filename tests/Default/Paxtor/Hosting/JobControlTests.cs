@@ -144,6 +144,16 @@ public sealed class JobControlTests
         Assert.True(retry.Started >= job.NextRetry);
     }
 
+    [Fact]
+    public void FrequentJobThatKeepsFailing_SettlesAtOneAttemptPerDueTime()
+    {
+        FakeWork a = new(world.A, new(), Schedule.Cron("*/10 * * * * *")) { Fails = new IOException() };
+        world.Run(2 * Minute);
+        int before = a.Began.Count;
+        world.Run(Minute);
+        Assert.InRange(a.Began.Count - before, 5, 7);
+    }
+
     [Theory]
     [InlineData(3, 3)]
     [InlineData(25, 18)]

@@ -155,6 +155,7 @@ public sealed class KeptMemberTests
 
     [Theory]
     [InlineData("""{"Cents":5}""", true)]
+    [InlineData("""{"Cents":5,"Other":{"Saldo":1}}""", true)]
     [InlineData("""{"Cents":1000}""", false)]
     [InlineData("""{"Cents":5,"Saldo":1}""", false)]
     public void ComputedPropertyWithAnotherValue_IsLogged_IfItsSourceMayBeMissing(string stored, bool isLogged)
