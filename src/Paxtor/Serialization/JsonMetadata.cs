@@ -22,7 +22,7 @@ internal sealed class JsonMetadata(IJsonTypeInfoResolver? own, IJsonTypeInfoReso
 
     public static void AddContext(Func<IJsonTypeInfoResolver> context) => Contexts.Enqueue(new(context));
 
-    /// <summary>Adds an enum, a nullable value or a collection of .NET.</summary>
+    /// <summary>Adds an enum, a nullable value, a collection of .NET, or a type with a converter.</summary>
     public static void AddPlain(Type type, Func<JsonSerializerOptions, JsonTypeInfo?> make) => Plain[type] = make;
 
     /// <summary>Returns the resolver for the options of a serializer.</summary>
@@ -137,6 +137,5 @@ internal sealed class JsonMetadata(IJsonTypeInfoResolver? own, IJsonTypeInfoReso
 [JsonSerializable(typeof(Version))]
 [JsonSerializable(typeof(LockKey))]
 [JsonSerializable(typeof(Pid))]
-[JsonSerializable(typeof(Schedule))]
 [JsonSerializable(typeof(Dictionary<string, JsonElement>))]
 internal sealed partial class PrimitiveJson : JsonSerializerContext;

@@ -2,7 +2,9 @@ using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 using Paxtor.Foundation.Text;
+using Paxtor.Serialization;
 using Paxtor.State;
 
 namespace Paxtor;
@@ -62,4 +64,10 @@ public sealed class ScheduleJsonConverter : JsonConverter<Schedule>
 
         writer.WriteEndObject();
     }
+
+    /// <summary>Lets an application without reflection send schedules that none of its contexts lists.</summary>
+    internal static void Register() =>
+        JsonMetadata.AddPlain(typeof(Schedule), static o =>
+            JsonMetadataServices.CreateValueInfo<Schedule>(o, new ScheduleJsonConverter())
+        );
 }

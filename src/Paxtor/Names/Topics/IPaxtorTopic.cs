@@ -94,9 +94,9 @@ public interface IPaxtorTopic<T>
 /// token was cancelled, and one that runs for over a second while both its actor and the topic move. If the actor's
 /// node crashes, up to 256 messages in flight become a gap. If the topic's node fails, the gap arrives with the next
 /// message, or within about a minute.</para>
-/// <para>A gap is repeated until its handler finishes. Later messages wait for about 15 s; then they pass it, and the
-/// pauses grow to 10 minutes. It is not repeated if the handler failed by reading its
-/// <see cref="PaxtorTopicMessage{T}.Value"/>.</para>
+/// <para>A gap is repeated until its handler finishes. Later messages wait for 12 attempts, with 20 s of pauses. Then
+/// they pass it, the pauses grow to 10 minutes, and the topic's node stays degraded. It is not repeated if the handler
+/// failed by reading its <see cref="PaxtorTopicMessage{T}.Value"/>.</para>
 /// </remarks>
 /// <typeparam name="T">The message type.</typeparam>
 public interface IPaxtorTopicHandler<T>

@@ -20,6 +20,11 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
 
     private readonly CancellationTokenSource cancelled = new();
     private readonly LockKey name = topic.ClusterName!.Key;
+    private readonly TopicRetries retries = new(
+        (NameService)topic.Runtime.ClusterNames!,
+        topic.ClusterName!.Key,
+        actor
+    );
     private readonly NamedProcessSpec spec = SpecOf(topic.Runtime, actor.Parts[0].As<string>(), actor.Parts[1]);
 
     /// <summary>The only activation that may have got the uncertain messages, and since when.</summary>
@@ -42,7 +47,11 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
             Delivery = DeliverAsync();
     }
 
-    public void Cancel() => cancelled.Cancel();
+    public void Cancel()
+    {
+        cancelled.Cancel();
+        retries.Reset();
+    }
 
     /// <summary>Makes the node of its offer answer all offers of the topic at once.</summary>
     public async Task WithdrawAsync()
@@ -72,17 +81,16 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
     private async Task DeliverAsync()
     {
         NameService service = (NameService)topic.Runtime.ClusterNames!;
-        using TopicRetries retries = new(service, name, actor);
         while (HasWork && topic.Phase < ProcessPhase.Exiting && !cancelled.IsCancellationRequested)
         {
             // The connection to a dead node may seem open, and what is offered through it counts as lost.
             if (service.Cache.Find(spec) is { } last && service.Members.OwnerOf(last) is not { HasLeft: false })
                 service.Cache.Drop(spec, last);
             // Only a reply shows that an interruption is over, and that to a full offer can take long.
-            int count = retries.Failures > 0 ? 1 : TopicLimits.Offer;
+            int count = retries.Failures > 0 && !IsGapPostponed ? 1 : TopicLimits.Offer;
             try
             {
-                await service
+                bool hasFailedAtGap = await service
                     .Public.DeliverAsync(
                         spec,
                         static (pid, s) => s.Self.OfferAsync(pid, s.Count),
@@ -90,9 +98,9 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
                         cancelled.Token
                     )
                     .ConfigureAwait(true);
-                if (!Progress.NeedsGap || IsGapPostponed)
+                if (!Progress.NeedsGap)
                     retries.Reset();
-                else
+                else if (hasFailedAtGap)
                     await retries
                         .PauseAsync("Its handler fails at a gap.", TimeSpan.Zero, topic.Stopping)
                         .ConfigureAwait(true);
@@ -102,6 +110,10 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
                 await retries.PauseAsync(e.Message, TimeSpan.Zero, topic.Stopping).ConfigureAwait(true);
             }
         }
+
+        // Otherwise only a postponed gap is left, which keeps the node degraded.
+        if (cancelled.IsCancellationRequested)
+            retries.Reset();
     }
 
     private void OnReply(TopicProgress reached, bool hasSkippedGap)
@@ -110,12 +122,14 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
         offered = default;
         if (!Progress.NeedsGap)
             failedGaps = 0;
-        if (!reached.NeedsGap)
+        // In an outage, the messages that pass a gap fail too. Their gaps must not postpone it further.
+        if (!reached.NeedsGap || hasSkippedGap)
             return;
         failedGaps++;
         gapFailedAt = topic.Time.GetTimestamp();
     }
 
+    /// <returns>Whether the actor has left a gap unfinished.</returns>
     private async ValueTask<bool> OfferAsync(Pid pid, int count)
     {
         if (topic.Phase >= ProcessPhase.Exiting)
@@ -132,13 +146,14 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
         OffersOn = pid.Node;
         bool skipsGap = IsGapPostponed;
         known = known with { NeedsGap = before.NeedsGap && !skipsGap };
+        TopicProgress reached;
         try
         {
             byte[] reply = await Relay
                 .DeliverAsync(name.Encoded.ToArray(), pid, known.Encode(), Progress.Offered.Encode(), cancelled.Token)
                 .ConfigureAwait(true)
                 ?? throw DeliveryErrors.NotFound(pid);
-            OnReply(TopicProgress.Read(reply), skipsGap);
+            reached = TopicProgress.Read(reply);
         }
         catch (Exception e) when (WasNotDelivered(e))
         {
@@ -155,10 +170,11 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
             OffersOn = null;
         }
 
+        OnReply(reached, skipsGap);
         // As in TopicActor.ReadAsync.
         if (Progress.Offered > log.Head)
             log.Append(new(Progress.Offered.Epoch + 1, 0));
-        return true;
+        return reached.NeedsGap;
     }
 
     private static bool WasNotDelivered(Exception error) =>

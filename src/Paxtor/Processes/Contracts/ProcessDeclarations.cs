@@ -31,6 +31,7 @@ internal sealed class ProcessDeclarations
     /// <exception cref="ContractException">A class or contract cannot be used, or two have the same name.</exception>
     public ProcessDeclarations(ProcessOptions options, TimeSpan leastTimeout = default)
     {
+        ScheduleJsonConverter.Register();
         clients = options.Clients.ToFrozenDictionary();
         MaxWaitingBytes = options.MaxWaitingBytes;
         bool isTooShort = options.CallTimeout != Timeout.InfiniteTimeSpan && options.CallTimeout < leastTimeout;

@@ -122,7 +122,6 @@ public sealed partial class LayeringTests
         "NamedProcessSpec -> NameOptions",
         "NamedProcessSpec -> NameRestart",
         "ProcessDeclarations -> NameOptions",
-        "JsonMetadata -> Schedule", // in the list of types that need no JSON context
         "ProcessFactory -> INames",
         "ProcessFactory -> NameTenure",
         "ProcessOptions -> NameOptions",

@@ -164,13 +164,35 @@ public sealed class TopicOutageTests
         PublishAtOnce("gaps fail 14 times", "throw", "next");
         Pass(10);
         Assert.DoesNotContain("next", Saved(), StringComparison.Ordinal);
-        Pass(6);
+        Pass(10);
         string passed = $"gaps fail 14 times {new string('!', 12)}next ";
         AssertSaved(passed);
+        Assert.Contains("fails at a gap", host.NameService!.TopicProblems.Describe(), StringComparison.Ordinal);
         if (topicMoves)
             host.Leave();
         Pass(180);
         Run(other, async () => Assert.Equal($"{passed}!!(gap) ", await other.Names.Get<IScribe>(scribe).ReadAsync()));
+    }
+
+    [Fact]
+    public void A_long_outage_of_a_handler_does_not_use_up_its_backlog()
+    {
+        PublishAtOnce("gaps fail 14 times", "throw", "throw", "throw", "last");
+        Pass(22);
+        Assert.DoesNotContain("last", Saved(), StringComparison.Ordinal);
+        Pass(60);
+        Assert.EndsWith("last (gap) ", Saved(), StringComparison.Ordinal);
+        Assert.Null(host.NameService!.TopicProblems.Describe());
+    }
+
+    [Fact]
+    public void Unsubscribing_a_failing_actor_restores_the_health()
+    {
+        PublishAtOnce("gaps fail 14 times", "throw");
+        Pass(22);
+        Assert.NotNull(host.NameService!.TopicProblems.Describe());
+        Run(host, () => host.Names.GetTopic<string>(1).RemoveSubscriberAsync<IScribe>(scribe));
+        Assert.Null(host.NameService.TopicProblems.Describe());
     }
 
     [Fact]
