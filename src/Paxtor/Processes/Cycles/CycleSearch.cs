@@ -131,6 +131,9 @@ internal sealed class CycleSearch(ProcessRuntime runtime, AwaitedCalls calls)
             return call.HasBegun ? ([call.Origin], false) : null;
         }
 
+        // A call from another node is recycled before its reply is sent, so it would seem to wait in the mailbox.
+        if (cell.Interleaver?.Running is { RunsHandler: false })
+            return null;
         // Processes that read each other's streams in the background.
         if (cell.IsIdle && probe.Path.Any(s => s.Pid == cell.Pid))
             return null;
