@@ -111,7 +111,8 @@ internal sealed class TopicInbox<T>(TopicFeeds<T> feeds, ProcessCell actor, Lock
             reader.Dispose();
             TopicProgress reached = reader.Progress;
             bool hasMoved = reached.Handled != known.Handled || reached.Offered != known.Offered;
-            return hasMoved || delivery is { HasBegun: true } || Actor.Phase < ProcessPhase.Exiting ? reached : null;
+            bool hasGotGap = known.NeedsGap && (!reached.NeedsGap || delivery is { HasBegun: true });
+            return hasMoved || hasGotGap || Actor.Phase < ProcessPhase.Exiting ? reached : null;
         }
     }
 
