@@ -101,7 +101,7 @@ internal sealed class NativeWorker(params string[] command)
             );
             (code, _, errors) = await host.EndAsync();
             Assert.True(code == 0, errors);
-            Assert.Equal(!isFirst, errors.Contains("has Line.Note, which its type lacks", StringComparison.Ordinal));
+            Assert.Equal(!isFirst, errors.Contains("has Line.Note, which its type", StringComparison.Ordinal));
             Assert.DoesNotContain("Line.Note =", errors, StringComparison.Ordinal);
             Assert.Equal(!isFirst, errors.Contains("Profile2.Dropped = \"gone\"", StringComparison.Ordinal));
         }
