@@ -111,7 +111,10 @@ public interface IPaxtorTopicHandler<T>
 }
 
 /// <summary>A message of a topic, or a gap in its messages.</summary>
-/// <remarks>System.Text.Json writes a gap with the default of <typeparamref name="T"/> as its value.</remarks>
+/// <remarks>
+/// System.Text.Json writes a gap with the default of <typeparamref name="T"/> as its value. That throws for a struct
+/// such as <c>ImmutableArray</c>, so wrap one in a record class.
+/// </remarks>
 /// <typeparam name="T">The message type.</typeparam>
 public sealed class PaxtorTopicMessage<T> : IJsonOnSerializing, IJsonOnSerialized
 {

@@ -211,7 +211,7 @@ internal sealed class TopicActor(ProcessContext context)
         new TopicStateProto { Last = isSettled ? [] : NextBatch(ref from, int.MaxValue), IsSettled = isSettled }.Write(
             writer
         );
-        // The successor takes the subscriptions for stored.
+        // The successor does not save what it is handed, so unsaved subscriptions must go through the store.
         if (savedChanges == changes && await Name.TryHandOverAsync(writer.Written.ToArray()).ConfigureAwait(true))
             return;
         ReminderChange wake = subscribers.Count == 0 || IsDelivering ? WakeUp : ReminderChange.Forget(WakeUp.Name);
@@ -293,7 +293,7 @@ internal sealed class TopicActor(ProcessContext context)
         if (IsDelivering)
         {
             Name.MarkUsed();
-            // No message may come to wake those whose gap is postponed.
+            // On a quiet topic, nothing else would retry a postponed gap.
             WakeSubscribers();
         }
 

@@ -86,7 +86,7 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
             // The connection to a dead node may seem open, and what is offered through it counts as lost.
             if (service.Cache.Find(spec) is { } last && service.Members.OwnerOf(last) is not { HasLeft: false })
                 service.Cache.Drop(spec, last);
-            // Only a reply shows that an interruption is over, and that to a full offer can take long.
+            // Health recovers only with a reply, so the offer after a failure is kept short.
             int count = retries.Failures > 0 && !IsGapPostponed ? 1 : TopicLimits.Offer;
             try
             {
@@ -111,7 +111,7 @@ internal sealed class TopicSubscriber(ProcessCell topic, TopicLog<byte[]> log, L
             }
         }
 
-        // Otherwise only a postponed gap is left, which keeps the node degraded.
+        // The cancelled offer has counted as a failure, which must not keep the node degraded.
         if (cancelled.IsCancellationRequested)
             retries.Reset();
     }
