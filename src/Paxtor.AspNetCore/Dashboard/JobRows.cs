@@ -41,7 +41,7 @@ internal sealed record ServiceRow(
     {
         ScheduledJobRun? failure = job.Recorded is null
             ? null
-            : JobRules.Failure(new JobRecord { Runs = [.. job.Runs] }, job.Recorded);
+            : JobRules.Failure(new JobRecord { Runs = [.. job.Runs.Select(CountCrashAsFailure)] }, job.Recorded);
         ServiceRow row = new(
             job.Key.ToString(),
             job.Schedule.ToString(),
@@ -67,6 +67,14 @@ internal sealed record ServiceRow(
                 Outcome = last.Outcome,
             }
             : row;
+    }
+
+    /// <summary>A job that kills its process, for example by running out of memory, never records an error.</summary>
+    private static ScheduledJobRun CountCrashAsFailure(ScheduledJobRun run)
+    {
+        if (run.Outcome != ScheduledJobOutcome.Interrupted || run.Duration is not null)
+            return run;
+        return run with { Outcome = ScheduledJobOutcome.Failed, Error = JobRules.InterruptedError };
     }
 }
 

@@ -11,7 +11,7 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
 {
     public const int MaxErrorChars = 300;
 
-    private const string InterruptedError = "Its node crashed or lost the leadership during the run.";
+    public const string InterruptedError = "Its node crashed or lost the leadership during the run.";
 
     /// <summary>Whether an attempt that has not completed was the last that <c>MaxRetries</c> allows.</summary>
     public bool IsExhausted(JobAttempt attempt) => Retries && attempt.Counted > options.MaxRetries;
