@@ -15,6 +15,8 @@ program=tests/Default/Simulator/bin/Release/net10.0/Paxtor.Simulator.Tests
 # The simulator does not run PostgreSQL. Bugs named postgresql-* are hunted by tests with a real server, which have no seeds.
 real=tests/Default/Engines/bin/Release/net10.0/Paxtor.Engines.Tests
 seeds_without=3
+# A bug can make the code loop without end.
+limit=20m
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 # Runs are short: counting which code is hot, to compile it a third time, does not pay.
 export DOTNET_TieredPGO=0
@@ -88,7 +90,8 @@ catch() {
     [[ $1 != postgresql-* ]] || run=$real
     RAFT_FUZZ_FIRST=${first[$1]} RAFT_FUZZ_SEEDS=${seeds[$1]} \
         PAXTOR_DELIBERATE_BUG=$1 PAXTOR_SIM_FIRST=${first[$1]} PAXTOR_SIM_SEEDS=${seeds[$1]} PAXTOR_SIM_FAILURES=1 \
-        "$run" -noColor -noLogo -method "${method[$1]}" >"$1.log" 2>&1
+        timeout --foreground "$limit" "$run" -noColor -noLogo -method "${method[$1]}" >"$1.log" 2>&1
+    [ $? -ne 124 ] || { echo "SURVIVED $1: its run did not end within $limit"; return 1; }
     line=$(grep -aoE '(^sim: seed [0-9]+ failed|Seed [0-9]+: ).*' "$1.log" | head -n 1)
     [ "$run" != "$real" ] || line=$(grep -am 1 -A 4 '\[FAIL\]$' "$1.log" | tail -n +2 | tr -s '\n ' ' ')
     if [ -z "$line" ]; then

@@ -42,12 +42,12 @@ internal sealed class TopicWorld(Random random, RunCounts counts)
         }
 
         Line line = message.Value;
-        Check(!ear.HasFailed, $"{name} silently missed the message before {line}, since its handler failed.");
         ear.MayGetGap = false;
         Check(
             line.Number > ear.Last.GetValueOrDefault(line.Publisher).Number,
             $"{name} got {line} again, or out of order."
         );
+        Check(!ear.HasFailed, $"{name} silently missed the message before {line}, since its handler failed.");
         Check(ear.Knows(line.Publisher, line.Number - 1), $"{name} silently missed the message before {line}.");
         if (ear.Previous is { } previous && !successors.TryAdd(previous, line))
             Check(successors[previous] == line, $"{name} got {line} after {previous}, unlike another subscriber.");
