@@ -1,4 +1,4 @@
-using Paxtor.Names;
+using Paxtor.Foundation.Time;
 
 namespace Paxtor;
 
@@ -164,14 +164,14 @@ public sealed record NameOptions
     }
 
     /// <summary>The retry policy of reminders; null if none of its options is set.</summary>
-    internal ReminderRetries? ReminderRetries =>
+    internal RetryPolicy? ReminderRetries =>
         MaxReminderRetries is null && reminderBackOff is null && maxReminderBackOff is null
             ? null
-            : new ReminderRetries(MaxReminderRetries, ReminderBackOff, MaxReminderBackOff);
+            : new RetryPolicy(new Backoff(ReminderBackOff, MaxReminderBackOff), MaxReminderRetries);
 
     internal void Validate()
     {
-        ReminderRetries?.Validate();
+        ValidateReminderRetries();
         if (MaxStateBytes < 1 || (StateStore is null && MaxStateBytes > 1_000_000))
             throw Invalid(
                 nameof(MaxStateBytes),
@@ -183,6 +183,21 @@ public sealed record NameOptions
         if (Restart is not (NameRestart.Temporary or NameRestart.Permanent))
             throw Invalid(nameof(Restart), Restart, "Temporary or Permanent");
         ValidateIdleTimeout(Restart);
+    }
+
+    private void ValidateReminderRetries()
+    {
+        TimeSpan longest = TimeSpan.FromDays(365);
+        if (MaxReminderRetries < 0)
+            throw Invalid(nameof(MaxReminderRetries), MaxReminderRetries, "0 or more, or null for no limit");
+        if (ReminderBackOff <= TimeSpan.Zero || ReminderBackOff > longest)
+            throw Invalid(nameof(ReminderBackOff), ReminderBackOff, "greater than zero, and at most 365 days");
+        if (MaxReminderBackOff < ReminderBackOff || MaxReminderBackOff > longest)
+            throw Invalid(
+                nameof(MaxReminderBackOff),
+                MaxReminderBackOff,
+                $"between {nameof(ReminderBackOff)} ({ReminderBackOff}) and 365 days"
+            );
     }
 
     internal void ValidateIdleTimeout(NameRestart restart)

@@ -1,3 +1,5 @@
+using Paxtor.Foundation.Time;
+
 namespace Paxtor;
 
 /// <summary>Options for a singleton or scheduled job. Use the same values on all nodes.</summary>
@@ -110,6 +112,8 @@ public sealed class ClusterSingletonOptions
     /// with a lower one do not run the service.
     /// </remarks>
     public int StateVersion { get; set; }
+
+    internal RetryPolicy RetryPolicy => new(new Backoff(BackOff, MaxBackOff), MaxRetries);
 
     internal void Validate()
     {

@@ -340,12 +340,8 @@ internal sealed class FailureBackoff(ClusterSingletonOptions options, TimeProvid
             Faults = 0;
         Faults++;
         lastAt = time.GetTimestamp();
-        return Pause(options, Faults, random);
+        return options.RetryPolicy.Delay(Faults, random);
     }
-
-    /// <summary>Returns the pause after a number of failures in a row.</summary>
-    public static TimeSpan Pause(ClusterSingletonOptions options, int faults, Random random) =>
-        Backoff.Jitter(new Backoff(options.BackOff, options.MaxBackOff).Delay(faults - 1), random, share: 0.25);
 
     /// <summary>Called when the work has ended without a failure.</summary>
     public void Reset() => Faults = 0;

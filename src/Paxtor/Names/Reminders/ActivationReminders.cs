@@ -1,3 +1,4 @@
+using Paxtor.Foundation.Time;
 using Paxtor.Loop;
 using Paxtor.Processes;
 using Paxtor.State;
@@ -6,7 +7,7 @@ namespace Paxtor.Names;
 
 /// <summary>
 /// Delivers the reminders of one activation, one at a time, and records whether each was handled or has failed.
-/// <see cref="ReminderRetries"/> decides when a failed one is retried. On the loop, except for the callbacks of the
+/// <see cref="RetryPolicy"/> decides when a failed one is retried. On the loop, except for the callbacks of the
 /// <see cref="ReminderMessage"/>, which run with the actor.
 /// </summary>
 internal sealed class ActivationReminders(StatefulActivation activation, ActivationState state)
@@ -50,6 +51,9 @@ internal sealed class ActivationReminders(StatefulActivation activation, Activat
     private StateWriter Writer => state.Writer;
 
     private ReminderTurns Turns => turns ??= new ReminderTurns();
+
+    /// <summary>The class's own policy, whose pauses are stored. <see cref="ReminderTurns"/> has the default.</summary>
+    private RetryPolicy? Retries => state.Declaration.Names.ReminderRetries;
 
     private bool RemindersGoFirst => turns?.RemindersGoFirst ?? activation.Request.IsRestart;
 
@@ -109,7 +113,7 @@ internal sealed class ActivationReminders(StatefulActivation activation, Activat
         Reminder reminder = new(due.Name, due.Schedule.Latest(first, DateTimeOffset.FromUnixTimeMilliseconds(nowMs)))
         {
             Attempt = int.CreateSaturating(due.Failures + 1L),
-            IsLastAttempt = due.Failures >= state.Declaration.Names.ReminderRetries?.MaxRetries,
+            IsLastAttempt = Retries?.IsExhaustedBy(due.Failures + 1L) ?? false,
         };
         return new ReminderMessage(reminder, TryBegin, OnHandled, OnFailed);
     }
@@ -140,14 +144,29 @@ internal sealed class ActivationReminders(StatefulActivation activation, Activat
 
         Host.Metrics.ReminderFailed();
         ReminderRecord failed = begun!;
-        TimeSpan? next =
-            state.Declaration.Names.ReminderRetries is { } retries && IsSet(failed)
-                ? retries.PauseAfter(failed.Failures)
-                : TimeSpan.FromMilliseconds(turns!.PauseAfter(failed, NowMs));
-        if (next is { } pause)
-            NameLogMessages.ReminderFailed(Host.Log, error, Key, failed.Name, pause);
-        else
+        TimeSpan? pause =
+            Retries is not null && IsSet(failed) ? PauseAfter(failed, Retries.Value) : turns!.PauseAfter(failed, NowMs);
+        if (pause is null)
             NameLogMessages.ReminderFailedLast(Host.Log, error, Key, failed.Name);
+        else
+            NameLogMessages.ReminderFailed(Host.Log, error, Key, failed.Name, pause.Value);
+    }
+
+    /// <summary>Returns the pause after one more failure; null if the due time is given up.</summary>
+    private TimeSpan? PauseAfter(ReminderRecord failed, RetryPolicy policy)
+    {
+        DateTimeOffset now = Host.Loop.Time.GetUtcNow();
+        AttemptHistory attempts = new(failed.Failures + 1L);
+        return policy.NextAttempt(attempts, AttemptOutcome.Failed, now, jitter: null) - now;
+    }
+
+    /// <summary>Returns the reminder to store after one more failure; null if the due time is given up.</summary>
+    private ReminderRecord? WithFailure(ReminderRecord failed)
+    {
+        if (Retries is null)
+            return failed.Failed();
+        TimeSpan? pause = PauseAfter(failed, Retries.Value);
+        return pause is null ? null : failed.Failed(NowMs, pause.Value);
     }
 
     private void OnHandled(Reminder reminder) =>
@@ -214,11 +233,7 @@ internal sealed class ActivationReminders(StatefulActivation activation, Activat
         )
             return false;
         ReminderRecord failed = begun!;
-        ReminderRetries? retries = state.Declaration.Names.ReminderRetries;
-        ReminderRecord? next =
-            retries is null ? failed.Failed()
-            : retries.Value.PauseAfter(failed.Failures) is { } pause ? failed.Failed(NowMs, pause)
-            : null;
+        ReminderRecord? next = WithFailure(failed);
         SaveResult result = await Writer
             .SaveAsync(record =>
                 !record.Reminders.Contains(failed) ? record
@@ -238,7 +253,7 @@ internal sealed class ActivationReminders(StatefulActivation activation, Activat
             NameLogMessages.ReminderAbandoned(Host.Log, Key, failed.Name, failure.Reminder.Due, failed.Failures + 1L);
         }
 
-        return retries is not null;
+        return Retries is not null;
     }
 
     /// <summary>Leaves what the next activation on this node must know about the reminders.</summary>

@@ -1,3 +1,4 @@
+using Paxtor.Foundation.Time;
 using Paxtor.State;
 
 namespace Paxtor.Names;
@@ -8,12 +9,18 @@ namespace Paxtor.Names;
 /// </summary>
 /// <remarks>
 /// A failure does not move the stored due time, which the handler gets again and <c>Every</c> is counted from. Unless
-/// the class has <see cref="ReminderRetries"/>, its pause is not stored, so each node makes one attempt of its own.
+/// the class sets a <see cref="RetryPolicy"/>, its pause is not stored, so each node makes one attempt of its own.
 /// </remarks>
 internal sealed class ReminderTurns
 {
     /// <summary>The time in which reminders that are handled share one save.</summary>
     private const long SharedMarkMs = 1_000;
+
+    /// <summary>How long a failed reminder that is ready again lets the others go first.</summary>
+    private const long YieldMs = 30_000;
+
+    /// <summary>The policy of a class that sets no retry option.</summary>
+    private static readonly RetryPolicy DefaultRetries = new(Backoff.FromSeconds(1, 30));
 
     /// <summary>The reminders that must wait beyond their due time. An entry ends when its reminder changes.</summary>
     private readonly Dictionary<string, (ReminderRecord Reminder, long UntilMs)> paused = [];
@@ -30,9 +37,9 @@ internal sealed class ReminderTurns
 
     public bool HasPaused => paused.Count > 0;
 
-    /// <summary>Returns the pause after a failure, without a retry policy. Thread-safe.</summary>
-    public long PauseAfter(ReminderRecord reminder, long nowMs) =>
-        ReminderRetries.DefaultPauseMs(nowMs - LateSince(reminder));
+    /// <summary>Returns the pause after a failure, under the default policy. Thread-safe.</summary>
+    public TimeSpan PauseAfter(ReminderRecord reminder, long nowMs) =>
+        DefaultRetries.DelayWhenOverdueBy(TimeSpan.FromMilliseconds(nowMs - LateSince(reminder)));
 
     /// <summary>Holds back a reminder that has failed.</summary>
     /// <param name="failed">The reminder as it was delivered.</param>
@@ -40,7 +47,7 @@ internal sealed class ReminderTurns
     /// <param name="nowMs">The present time.</param>
     public void Fail(ReminderRecord failed, ReminderRecord due, long nowMs)
     {
-        Pause(due, nowMs + PauseAfter(failed, nowMs));
+        Pause(due, nowMs + (long)PauseAfter(failed, nowMs).TotalMilliseconds);
         failing = failed with { DueMs = LateSince(failed) };
     }
 
@@ -74,7 +81,7 @@ internal sealed class ReminderTurns
             // Schedule.At cuts off less than a millisecond, and the handler must not find that its time has not come.
             long at = until ?? (reminder.DueMs + (reminder.Schedule.Once is null ? 0 : 1));
             // Of those that are ready, one that has failed lets the others pass, but not for ever.
-            (long, long) order = (Math.Max(at, nowMs), until is null ? at : at + ReminderRetries.LongestDefaultPauseMs);
+            (long, long) order = (Math.Max(at, nowMs), until is null ? at : at + YieldMs);
             if (order.CompareTo(best) < 0)
                 (next, best) = ((reminder, at), order);
         }

@@ -1,11 +1,12 @@
 using System.Text;
+using Paxtor.Foundation.Time;
 using Paxtor.State;
 
 namespace Paxtor.Hosting;
 
 /// <summary>
 /// Decides which attempt of a job is next, and what its start and its end change in the <see cref="JobRecord"/>.
-/// <see cref="SingletonPlan"/> supplies the due times.
+/// <see cref="SingletonPlan"/> supplies the due times, and <see cref="RetryPolicy"/> the times of retries.
 /// </summary>
 internal sealed class JobRules(ClusterSingletonOptions options, Random random)
 {
@@ -14,19 +15,16 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
     public const string InterruptedError = "Its node crashed or lost the leadership during the run.";
 
     /// <summary>Whether an attempt that has not completed was the last that <c>MaxRetries</c> allows.</summary>
-    public bool IsExhausted(JobAttempt attempt) => Retries && attempt.Counted > options.MaxRetries;
+    public bool IsExhausted(JobAttempt attempt) => AllowsRetries && options.RetryPolicy.IsExhaustedBy(attempt.Counted);
 
     /// <summary>Whether another attempt follows one that has not completed.</summary>
-    public bool IsRetried(JobAttempt attempt) => Retries && !IsExhausted(attempt);
+    public bool IsRetried(JobAttempt attempt) => AllowsRetries && !IsExhausted(attempt);
 
-    private bool Retries => options.WhenInterrupted == LateRun.Run;
+    private bool AllowsRetries => options.WhenInterrupted == LateRun.Run;
 
     /// <summary>Returns the attempt that is ready first, and when. Null when there is none.</summary>
-    /// <param name="job">The record of the job.</param>
-    /// <param name="last">The last scheduled run.</param>
-    /// <param name="due">The due time of the next scheduled run, if there is one.</param>
-    /// <param name="now">The present time.</param>
     /// <remarks>
+    /// <paramref name="due"/> is the due time of the next scheduled run, if there is one.
     /// What has been ready longest goes first, so neither requests nor a job that overruns starve the other.
     /// </remarks>
     public static (JobAttempt Attempt, DateTimeOffset At)? Next(
@@ -36,27 +34,19 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
         DateTimeOffset now
     )
     {
-        (JobAttempt Attempt, DateTimeOffset At)? scheduled = null;
-        if (due is { } time && !job.IsPaused)
+        (JobAttempt Attempt, DateTimeOffset At)? extra = NextExtra(job, now);
+        if (job.IsPaused)
         {
-            JobAttempt first = new(time, ScheduledJobTrigger.Schedule);
-            JobAttempt before = job.AttemptOf(last) ?? first;
-            scheduled =
-                last.IsOpen && time == last.Due
-                    ? (before.Next(), before.RetryAt ?? now)
-                    : (first, last.Following < time ? last.Following.Value : time);
+            // An operator may run a paused job, but a pause must stop a run that keeps failing.
+            JobAttempt? attempt = extra?.Attempt;
+            bool isFirstManualAttempt = attempt?.Trigger == ScheduledJobTrigger.Manual && attempt.Counted == 1;
+            return isFirstManualAttempt ? extra : null;
         }
 
-        (JobAttempt Attempt, DateTimeOffset At)? extra = job switch
-        {
-            { Request: { } by, RequestedAt: { } at } => (new JobAttempt(at, by), at < now ? at : now),
-            { Extra: { } before } => (before.Next(), before.RetryAt ?? before.Due),
-            _ => null,
-        };
-        // An operator may run a paused job, but a pause must stop a run that keeps failing.
-        if (job.IsPaused && extra?.Attempt is not { Trigger: ScheduledJobTrigger.Manual, Counted: 1 })
-            return null;
-        return scheduled is null || extra?.At < scheduled.Value.At ? extra : scheduled;
+        if (due is null)
+            return extra;
+        (JobAttempt Attempt, DateTimeOffset At) scheduled = NextScheduled(job, last, due.Value, now);
+        return extra?.At < scheduled.At ? extra : scheduled;
     }
 
     /// <summary>
@@ -86,43 +76,37 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
             Attempt = attempt.Number,
             Node = node,
         };
-        job = With(job, WithRetry(job, attempt, now)) with { Runs = [run, .. job.Runs], Stop = RunStop.None };
+        JobAttempt ifLost = attempt with { RetryAt = RetryTime(job, attempt, AttemptOutcome.Lost, now) };
+        job = With(job, ifLost) with { Runs = [run, .. job.Runs], Stop = RunStop.None };
         if (job.Runs.Length > JobRecord.MaxRuns)
             job = job.WithShorterHistory();
         if (attempt.Trigger != ScheduledJobTrigger.Schedule)
             return job with { Request = null };
         // A run that throws is retried only until the next due time.
-        return attempt.Number == 1 && job.Extra is { Threw: true } ? job with { Extra = null } : job;
+        bool supersedesExtra = attempt.Number == 1 && job.Extra?.Threw == true;
+        return supersedesExtra ? job with { Extra = null } : job;
     }
 
     /// <summary>Returns an attempt as it is after its end. Null if it has completed.</summary>
-    /// <param name="job">The record of the job.</param>
-    /// <param name="attempt">The attempt.</param>
-    /// <param name="end">How it ended.</param>
-    /// <param name="isShutdown">Whether its node shuts down gracefully, which is no fault of the job.</param>
-    /// <param name="now">The present time.</param>
-    public JobAttempt? After(
-        JobRecord job,
-        JobAttempt attempt,
-        TenureEndKind end,
-        bool isShutdown,
-        DateTimeOffset now
-    ) =>
-        end == TenureEndKind.Completed ? null
-        : end == TenureEndKind.Stopped && isShutdown
-            ? attempt with
-            {
-                Counted = attempt.Counted - 1,
-                RetryAt = Retries ? now : null,
-            }
-        : WithRetry(job, attempt with { Threw = end == TenureEndKind.Faulted }, now);
+    public JobAttempt? After(JobRecord job, JobAttempt attempt, TenureEndKind end, bool isShutdown, DateTimeOffset now)
+    {
+        if (end == TenureEndKind.Completed)
+            return null;
+        AttemptOutcome outcome = end switch
+        {
+            TenureEndKind.Faulted => AttemptOutcome.Failed,
+            TenureEndKind.Stopped when isShutdown => AttemptOutcome.ShutDown,
+            _ => AttemptOutcome.Lost,
+        };
+        return attempt with
+        {
+            Counted = outcome == AttemptOutcome.ShutDown ? attempt.Counted - 1 : attempt.Counted,
+            Threw = outcome == AttemptOutcome.Failed,
+            RetryAt = RetryTime(job, attempt, outcome, now),
+        };
+    }
 
-    /// <summary>Records the end of an attempt.</summary>
-    /// <param name="job">The record of the job.</param>
-    /// <param name="attempt">The attempt.</param>
-    /// <param name="after">The result of <see cref="After"/>.</param>
-    /// <param name="took">How long it ran.</param>
-    /// <param name="error">What it threw.</param>
+    /// <summary>Records the end of an attempt, given the result of <see cref="After"/>.</summary>
     public JobRecord End(JobRecord job, JobAttempt attempt, JobAttempt? after, TimeSpan took, Exception? error)
     {
         ScheduledJobOutcome outcome =
@@ -139,9 +123,9 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
                 RetriesExhausted = outcome == ScheduledJobOutcome.Failed && IsExhausted(after!),
             };
         job = job.WithRun(attempt, Ended);
-        return after is not null ? With(job, after)
-            : attempt.Trigger == ScheduledJobTrigger.Schedule ? With(job, attempt)
-            : job with { Extra = null };
+        if (after is not null)
+            return With(job, after);
+        return attempt.Trigger == ScheduledJobTrigger.Schedule ? With(job, attempt) : job with { Extra = null };
     }
 
     /// <summary>Records that no attempt follows one that has not completed.</summary>
@@ -160,42 +144,69 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
     }
 
     /// <summary>Returns the latest failure, unless the job has completed since, perhaps on an older node.</summary>
-    public static ScheduledJobRun? Failure(JobRecord job, RunRecord last) =>
-        job.Runs.FirstOrDefault(static r => r.Outcome is ScheduledJobOutcome.Succeeded or ScheduledJobOutcome.Failed)
-            is { Outcome: ScheduledJobOutcome.Failed } failed
-        && !(last.Ended is not null && last.Begun > failed.Started && !job.IsCancelled(last))
-            ? failed
-            : null;
+    public static ScheduledJobRun? Failure(JobRecord job, RunRecord last)
+    {
+        ScheduledJobRun? latest = job.Runs.FirstOrDefault(static r =>
+            r.Outcome is ScheduledJobOutcome.Succeeded or ScheduledJobOutcome.Failed
+        );
+        if (latest?.Outcome != ScheduledJobOutcome.Failed)
+            return null;
+        bool hasCompletedSince = last.Ended is not null && last.Begun > latest.Started && !job.IsCancelled(last);
+        return hasCompletedSince ? null : latest;
+    }
 
     /// <summary>Returns the start of a requested run that has just ended, and so has held up the schedule.</summary>
-    public static DateTimeOffset? DelayedSince(JobRecord job, DateTimeOffset now) =>
-        job.Runs is [{ Trigger: not ScheduledJobTrigger.Schedule } run, ..]
-        && now - run.Started - SingletonPlan.Grace <= run.Duration
-            ? run.Started
-            : null;
-
-    private static JobRecord With(JobRecord job, JobAttempt attempt) =>
-        attempt.Trigger == ScheduledJobTrigger.Schedule
-            ? job with
-            {
-                Scheduled = attempt,
-            }
-            : job with
-            {
-                Extra = attempt,
-            };
-
-    /// <summary>Sets the time before which no node retries an attempt that has not completed.</summary>
-    private JobAttempt WithRetry(JobRecord job, JobAttempt attempt, DateTimeOffset now)
+    public static DateTimeOffset? DelayedSince(JobRecord job, DateTimeOffset now)
     {
-        if (!IsRetried(attempt))
-            return attempt with { RetryAt = null };
-        // One lost node says nothing about the job, but limited retries must not be used up in a hurry.
-        bool isFailover = !attempt.Threw && attempt.Counted == 1 && options.MaxRetries is null;
-        // Otherwise, a job that is due every few seconds would never get beyond the shortest pauses.
-        int failures = attempt.Counted + (options.MaxRetries is null ? EarlierFailures(job, attempt) : 0);
-        TimeSpan pause = isFailover ? TimeSpan.Zero : FailureBackoff.Pause(options, failures, random);
-        return attempt with { RetryAt = JobRecord.Cut(now + pause) };
+        ScheduledJobRun? latest = job.Runs.FirstOrDefault();
+        if (latest is null || latest.Trigger == ScheduledJobTrigger.Schedule)
+            return null;
+        bool hasJustEnded = now - latest.Started - SingletonPlan.Grace <= latest.Duration;
+        return hasJustEnded ? latest.Started : null;
+    }
+
+    private static (JobAttempt Attempt, DateTimeOffset At) NextScheduled(
+        JobRecord job,
+        RunRecord last,
+        DateTimeOffset due,
+        DateTimeOffset now
+    )
+    {
+        JobAttempt first = new(due, ScheduledJobTrigger.Schedule);
+        bool isRetry = last.IsOpen && due == last.Due;
+        if (!isRetry)
+            return (first, last.Following < due ? last.Following.Value : due);
+        JobAttempt previous = job.AttemptOf(last) ?? first;
+        return (previous.Next(), previous.RetryAt ?? now);
+    }
+
+    /// <summary>Returns the next attempt outside the schedule: a requested run, or else the retry of one.</summary>
+    private static (JobAttempt Attempt, DateTimeOffset At)? NextExtra(JobRecord job, DateTimeOffset now)
+    {
+        if (job.Request is not null && job.RequestedAt is not null)
+        {
+            DateTimeOffset requestedAt = job.RequestedAt.Value;
+            return (new JobAttempt(requestedAt, job.Request.Value), requestedAt < now ? requestedAt : now);
+        }
+
+        return job.Extra is null ? null : (job.Extra.Next(), job.Extra.RetryAt ?? job.Extra.Due);
+    }
+
+    private static JobRecord With(JobRecord job, JobAttempt attempt)
+    {
+        if (attempt.Trigger == ScheduledJobTrigger.Schedule)
+            return job with { Scheduled = attempt };
+        return job with { Extra = attempt };
+    }
+
+    /// <summary>Returns the time before which no node retries an attempt; null if none ever does.</summary>
+    private DateTimeOffset? RetryTime(JobRecord job, JobAttempt attempt, AttemptOutcome outcome, DateTimeOffset now)
+    {
+        if (!AllowsRetries)
+            return null;
+        AttemptHistory attempts = new(attempt.Counted, EarlierFailures(job, attempt));
+        DateTimeOffset? next = options.RetryPolicy.NextAttempt(attempts, outcome, now, random);
+        return next is null ? null : JobRecord.Cut(next.Value);
     }
 
     /// <summary>Counts the failed attempts of other runs since the last success.</summary>
