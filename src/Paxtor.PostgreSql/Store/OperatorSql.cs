@@ -56,7 +56,7 @@ internal sealed class OperatorSql(EngineSettings settings)
         {
             if (ifDenied is not null && e is PostgresException { SqlState: PostgresErrorCodes.InsufficientPrivilege })
                 throw new AccessDeniedException($"{e.Message}. {ifDenied}");
-            throw StoreErrors.ToPublic(Failure.Of(e, settings).ToException(mayHaveRun: false));
+            throw StoreErrors.ToPublic(CallFailure.Of(e, settings).ToException(mayHaveRun: false));
         }
     }
 }

@@ -14,65 +14,59 @@ namespace Paxtor.PostgreSql;
 /// and may pass through a pooler. Each call carries the highest revision that the node has seen, and the routines
 /// refuse to work on another history until <c>paxtor_open</c> has ended all sessions.
 /// </remarks>
-internal sealed partial class PostgreSqlStore : ICoordinationStore, IStoreStatus, IStorePresence, IVoterReader
+internal sealed class PostgreSqlStore : ICoordinationStore, IStoreStatus, IStorePresence, IVoterReader
 {
-    /// <summary>The node whose batch passes a multiple of this revision vacuums the tables.</summary>
-    private const int VacuumRevisions = 20_000;
-
-    private const int DefaultLeaseSeconds = 20;
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(10);
+    /// <summary>How often <see cref="ExpireOverdueAsync"/> checks whether it can return.</summary>
+    private static readonly TimeSpan OverdueCheckInterval = TimeSpan.FromMilliseconds(10);
 
     private readonly EngineSettings settings;
     private readonly Connector connector;
-    private readonly ILogger log;
-    private readonly Lane batchLane;
-    private readonly Lane pulseLane;
-    private readonly Committer committer;
-    private readonly Pulse pulse;
-    private readonly LeaseExpiry expiry;
+    private readonly StoreConnection commitConnection;
+    private readonly StoreConnection heartbeatConnection;
     private readonly ServerHealth health;
-    private readonly Listener listener;
+    private readonly BatchSender batches;
+    private readonly ObservedLeases leases;
+    private readonly LeaseRenewer renewer;
+    private readonly LeaseClient leaseClient;
+    private readonly LeaseExpiry expiry;
+    private readonly Poller poller;
+    private readonly NotificationListener listener;
     private readonly LoopAutoResetEvent closed;
-    private bool hadLease;
-    private TimeSpan renewedFor = TimeSpan.MaxValue;
-    private bool isStuck;
     private bool disposed;
-    private LeaseId ownLease;
 
-    /// <summary>Makes the store and begins to connect. On the loop.</summary>
+    /// <summary>Creates the store and begins to connect. On the loop.</summary>
     public PostgreSqlStore(EventLoop loop, EngineSettings settings, ILogger logger)
     {
         loop.AssertCurrent();
         Loop = loop;
         closed = new LoopAutoResetEvent(loop);
         this.settings = settings;
-        log = logger;
         CounterBaselines.Register(EngineMetrics.AddZeros);
+
         connector = new Connector(settings, loop.Time, logger);
-        (batchLane, pulseLane) = (NewLane(), NewLane());
-        (batchLane.Other, pulseLane.Other) = (pulseLane, batchLane);
-        // In this order, a renewal precedes the requests when both have only one connection.
-        pulse = new Pulse(loop, pulseLane, settings.RequestTimeout, OnPolled);
-        committer = new Committer(loop, batchLane, settings.RequestTimeout, OnCommitted);
-        expiry = new LeaseExpiry(loop, ExpireAsync, logger);
-        health = new ServerHealth(loop, batchLane, pulseLane, expiry, logger);
-        listener = new Listener(
+        commitConnection = CreateConnection(logger);
+        heartbeatConnection = CreateConnection(logger);
+        commitConnection.Other = heartbeatConnection;
+        heartbeatConnection.Other = commitConnection;
+
+        poller = new Poller(loop, OnPolled);
+        renewer = new LeaseRenewer(loop, heartbeatConnection, poller.OnRenewed);
+        // Before the batch sender adds its hook, so that a renewal goes first when only one connection works.
+        loop.AtEndOfTurn(new Heartbeat(heartbeatConnection, renewer, poller).SendIfReady);
+        batches = new BatchSender(loop, commitConnection, OnCommitted);
+
+        leases = new ObservedLeases(loop.Time);
+        leaseClient = new LeaseClient(loop, batches, renewer, leases, connector, logger);
+        expiry = new LeaseExpiry(loop, leases, leaseClient, poller.Schedule, logger);
+        health = new ServerHealth(loop, heartbeatConnection, leases, logger);
+        listener = new NotificationListener(
             settings,
             connector,
             loop.Time,
             logger,
-            listens => loop.Post(pulse.SetListening, listens),
-            hint => loop.Post(pulse.Hint, hint)
+            onListening: listens => loop.Post(poller.Schedule.SetListening, listens),
+            onHint: hint => loop.Post(poller.OnHint, hint)
         );
-        foreach (Lane lane in (Lane[])[batchLane, pulseLane])
-            lane.OnAnswer += _ =>
-            {
-                connector.HasConnection = Commits;
-                listener.SetRunning(batchLane.IsConnected && pulseLane.IsConnected);
-            };
-
-        Lane NewLane() =>
-            new(loop, settings, connector, logger, () => KnownRevision) { TakeSpare = () => listener!.TakeSpare() };
     }
 
     public static StoreLimits RequestLimits { get; } = new();
@@ -95,16 +89,16 @@ internal sealed partial class PostgreSqlStore : ICoordinationStore, IStoreStatus
     public string Problem => health.Problem;
 
     /// <inheritdoc/>
-    public object? Absence => Condition.Failure is { IsAbsence: true } failure ? failure : null;
+    public object? Absence => heartbeatConnection.Outage?.IsAbsence == true ? heartbeatConnection.Outage : null;
 
     /// <summary>What the connections have found out, for commands.</summary>
-    public StoreCondition Condition => new(health.HasPolled && Commits, pulseLane.Outage, expiry.Overdue);
+    public StoreCondition Condition => new(health.HasPolled && Commits, heartbeatConnection.Outage, leases.Overdue);
 
     /// <inheritdoc cref="Connector.SilentPeers"/>
     public string[] SilentPeers => connector.SilentPeers;
 
     /// <summary>Whether a connection is open.</summary>
-    internal bool Commits => batchLane.IsConnected || pulseLane.IsConnected;
+    internal bool Commits => commitConnection.IsConnected || heartbeatConnection.IsConnected;
 
     /// <inheritdoc/>
     public IDisposable ObserveQuorum(Action<bool> observer)
@@ -119,59 +113,23 @@ internal sealed partial class PostgreSqlStore : ICoordinationStore, IStoreStatus
     {
         ArgumentNullException.ThrowIfNull(transaction);
         Loop.AssertCurrent();
-        if (StoreRequestValidator.Validate(transaction, Limits) is { } refusal)
+        string? refusal = StoreRequestValidator.Validate(transaction, Limits);
+        if (refusal is not null)
             return ValueTask.FromException<TransactionResult>(new InvalidStoreRequestException(refusal));
         TransactionRequest request = new(Loop, transaction);
-        committer.Add(request);
+        batches.Add(request);
         return request.Task;
     }
 
     /// <inheritdoc/>
-    public async ValueTask<TimeSpan> GrantLeaseAsync(LeaseId lease, TimeSpan timeToLive)
-    {
-        Check(StoreRequestValidator.Validate(lease, timeToLive));
-        ownLease = lease;
-        int seconds = (int)Math.Ceiling(timeToLive.TotalSeconds);
-        // The database may have forgotten how long former owners can go on. A default TTL says so, or one of theirs.
-        bool sparesPause = seconds > (hadLease ? LeaseExpiry.LongestUsualSeconds : DefaultLeaseSeconds);
-        long outcome = await SendAsync(new LeaseRequest(Loop, lease, seconds) { SparesPause = sparesPause })
-            .ConfigureAwait(false);
-        hadLease |= outcome < 2;
-        if (outcome == 1)
-            connector.ForgetSilence();
-        return outcome switch
-        {
-            0 => throw new LeaseExistsException(lease),
-            1 => TimeSpan.FromSeconds(seconds),
-            _ => throw new NoQuorumException(ServerHealth.Hold(expiry.HoldSeconds)),
-        };
-    }
+    public ValueTask<TimeSpan> GrantLeaseAsync(LeaseId lease, TimeSpan timeToLive) =>
+        leaseClient.GrantAsync(lease, timeToLive);
 
     /// <inheritdoc/>
-    public async ValueTask<TimeSpan> KeepAliveAsync(LeaseId lease)
-    {
-        Check(StoreRequestValidator.Validate(lease));
-        bool wasStuck = isStuck;
-        isStuck = committer.HasFailedFor(renewedFor);
-        if (isStuck && !wasStuck)
-            LogStuck(log);
-        if (isStuck)
-            throw new NoQuorumException("This node cannot write to PostgreSQL.");
-        int seconds = await pulse.RenewAsync(lease).ConfigureAwait(false);
-        if (seconds <= 0)
-            throw new LeaseNotFoundException(lease);
-        connector.ForgetSilence();
-        renewedFor = TimeSpan.FromSeconds(seconds);
-        return renewedFor;
-    }
+    public ValueTask<TimeSpan> KeepAliveAsync(LeaseId lease) => leaseClient.RenewAsync(lease);
 
     /// <inheritdoc/>
-    public async ValueTask RevokeLeaseAsync(LeaseId lease)
-    {
-        Check(StoreRequestValidator.Validate(lease));
-        if (!await RevokeAsync(lease, null).ConfigureAwait(false))
-            throw new LeaseNotFoundException(lease);
-    }
+    public ValueTask RevokeLeaseAsync(LeaseId lease) => leaseClient.RevokeAsync(lease);
 
     /// <inheritdoc/>
     public IWatch Watch(WatchRequest request, IWatchObserver observer)
@@ -179,7 +137,7 @@ internal sealed partial class PostgreSqlStore : ICoordinationStore, IStoreStatus
         ArgumentNullException.ThrowIfNull(request);
         ArgumentNullException.ThrowIfNull(observer);
         Loop.AssertCurrent();
-        return pulse.Watch(request, observer);
+        return poller.Watch(request, observer);
     }
 
     /// <inheritdoc/>
@@ -188,13 +146,14 @@ internal sealed partial class PostgreSqlStore : ICoordinationStore, IStoreStatus
             new PaxtorVoterStatus
             {
                 Name = "postgresql",
-                Endpoint = (batchLane.IsConnected ? batchLane : pulseLane).Endpoint ?? settings.Server,
+                Endpoint = (commitConnection.IsConnected ? commitConnection : heartbeatConnection).Endpoint
+                    ?? settings.Server,
                 IsReached = Commits,
                 Role = Commits ? "leader" : "",
                 Leader = Commits ? "postgresql" : null,
                 HasQuorum = HasQuorum,
                 Revision = KnownRevision,
-                Sessions = expiry.Sessions,
+                Sessions = leases.Sessions,
                 Problem = Problem.Length > 0 ? Problem : null,
             },
         ]);
@@ -208,14 +167,16 @@ internal sealed partial class PostgreSqlStore : ICoordinationStore, IStoreStatus
     public async ValueTask<bool> ExpireOverdueAsync(TimeSpan? limit = null)
     {
         long begun = Loop.Time.GetTimestamp();
-        for (TimeSpan waited = default; !disposed && !(waited >= limit); waited = Loop.Time.GetElapsedTime(begun))
+        TimeSpan waited = TimeSpan.Zero;
+        while (!disposed && (limit is null || waited < limit))
         {
-            StoreCondition now = Condition;
-            if (batchLane.Failure is not null && pulseLane.Failure is not null)
+            if (commitConnection.Failure is not null && heartbeatConnection.Failure is not null)
                 return false;
-            if (now.IsOpen && now.Overdue == 0 && !(expiry.HoldSeconds < limit?.TotalSeconds))
+            bool hasShortPause = leases.PauseSeconds < limit?.TotalSeconds;
+            if (Condition.IsOpen && leases.Overdue == 0 && !hasShortPause)
                 break;
-            await closed.WaitAsync(LookInterval).ConfigureAwait(false);
+            await closed.WaitAsync(OverdueCheckInterval).ConfigureAwait(false);
+            waited = Loop.Time.GetElapsedTime(begun);
         }
 
         return !disposed;
@@ -230,86 +191,63 @@ internal sealed partial class PostgreSqlStore : ICoordinationStore, IStoreStatus
         disposed = true;
         closed.Set();
         listener.Dispose();
-        batchLane.Dispose();
-        pulseLane.Dispose();
-        committer.Dispose();
-        pulse.Dispose();
+        commitConnection.Dispose();
+        heartbeatConnection.Dispose();
+        batches.Dispose();
+        renewer.Dispose();
+        poller.Dispose();
         expiry.Dispose();
         health.Dispose();
         connector.Dispose();
         return ValueTask.CompletedTask;
     }
 
-    [LoggerMessage(
-        EventId = 961,
-        Level = LogLevel.Warning,
-        Message = "All writes of this node have failed for a session TTL, so it can release nothing. It stops renewing "
-            + "its session until one succeeds, so that other nodes can take over."
-    )]
-    private static partial void LogStuck(ILogger log);
-
-    private void Check(string? refusal)
-    {
-        Loop.AssertCurrent();
-        if (refusal is not null)
-            throw new InvalidStoreRequestException(refusal);
-    }
-
-    private ValueTask<long> SendAsync(LeaseRequest request)
-    {
-        committer.Add(request);
-        return request.Task;
-    }
-
-    private async ValueTask<bool> ExpireAsync(LeaseId lease, byte[] state)
-    {
-        bool isRevoked = await RevokeAsync(lease, state).ConfigureAwait(false);
-        pulse.PollLeases();
-        return isRevoked;
-    }
-
-    /// <summary>Revokes a lease, in several steps if it has many keys, and returns whether it existed.</summary>
-    private async ValueTask<bool> RevokeAsync(LeaseId lease, byte[]? state)
-    {
-        long outcome = await SendAsync(new LeaseRequest(Loop, lease, 0, state)).ConfigureAwait(false);
-        bool existed = outcome > 0;
-        try
+    private StoreConnection CreateConnection(ILogger log) =>
+        new(Loop, settings, connector, log)
         {
-            while (outcome == 2)
-                outcome = await SendAsync(new LeaseRequest(Loop, lease, 0)).ConfigureAwait(false);
-        }
-        catch (NoQuorumException e)
-        {
-            throw new OutcomeUnknownException($"The lease has ended, but some of its keys are left. {e.Message}", e);
-        }
+            KnownRevision = () => KnownRevision,
+            TakeSpare = () => listener.TakeSpare(),
+            AfterEachCall = AfterEachCall,
+        };
 
-        return existed;
+    private void AfterEachCall(StoreConnection connection, CallFailure? failure)
+    {
+        // What broke one connection has probably broken the other too.
+        if (!connection.IsConnected)
+            connection.Other.Check();
+        health.OnCallEnded(connection.IsConnected, failure);
+        connector.HasConnection = Commits;
+
+        // On a full server, notifications must not occupy a connection that commits or renewals need.
+        if (commitConnection.IsConnected && heartbeatConnection.IsConnected)
+            listener.Start();
+        else
+            listener.Stop();
     }
 
     private void OnCommitted(ChangeHint hint, int writes)
     {
         KnownRevision = Math.Max(KnownRevision, hint.Revision);
-        pulse.Hint(hint);
-        if (hint.Revision % VacuumRevisions < writes)
-            listener.Vacuum();
+        poller.OnHint(hint);
+        if (VacuumSchedule.IsDue(hint.Revision, writes))
+            listener.RequestVacuum();
     }
 
     private void OnPolled(PollResult poll)
     {
         KnownRevision = Math.Max(KnownRevision, poll.Revision);
-        if (poll.Leases is not { } leases)
+        if (poll.Leases is null)
             return;
-        expiry.Observe(leases);
-        pulse.Sessions = expiry.Sessions;
-        pulseLane.Pace = batchLane.Pace = expiry.PaceWith(settings.TimeToLive);
-        settings.Reset.IsAlone = expiry.HasOnly(ownLease);
+        expiry.Observe(poll.Leases);
+
+        double scale = leases.IntervalScale(settings.TimeToLive);
+        commitConnection.IntervalScale = scale;
+        heartbeatConnection.IntervalScale = scale;
+        poller.Schedule.IntervalScale = scale;
+        poller.Schedule.Sessions = leases.Sessions;
+        settings.Reset.IsAlone = leases.HasOnly(leaseClient.OwnLease);
         health.HasPolled = true;
-        if (expiry.Abandoned() is not [_, ..] seen)
-            return;
-        List<Silence> notes = [];
-        pulseLane.Free?.Send(
-            (link, _) => notes = link.Exchange(seen),
-            failure => expiry.Learn(failure is null ? notes : [])
-        );
+
+        expiry.ShareAges(heartbeatConnection);
     }
 }

@@ -3,45 +3,6 @@ using Paxtor.Coordination;
 
 namespace Paxtor.PostgreSql;
 
-/// <summary>What a step of <c>paxtor_commit</c> does. The numbers are those of <c>schema.sql</c>.</summary>
-/// <remarks>
-/// A condition that fails sets its number to 1 and jumps. <see cref="Holds"/>, <see cref="GetRange"/>, <see
-/// cref="Put"/> and <see cref="DeleteRange"/> could do everything; the other kinds are faster forms of them.
-/// </remarks>
-internal enum StepKind
-{
-    /// <summary>Ends a branch and jumps. Its number is the revision.</summary>
-    End,
-
-    /// <summary>Repeats the verdict of an earlier condition.</summary>
-    SameAs,
-    LeaseLives,
-    RevisionIs,
-    IsEmpty,
-    Holds,
-
-    /// <summary>Writes a short key that is known not to exist.</summary>
-    Insert,
-    DeleteKey,
-    GetNewest,
-    GetOldest,
-    GetKey,
-    GetRange,
-    Put,
-    Count,
-    DeleteRange,
-
-    /// <summary>Its number is 1 if granted, 0 if the lease exists, and 2 while no session may begin.</summary>
-    Grant,
-
-    /// <summary>Its number is 1 if revoked, 0 if there is no such lease, and 2 if keys are left.</summary>
-    Revoke,
-
-    // The members of a LockRun. The first runs them all, up to its jump. Its number is the revision before them.
-    EnterAll,
-    LeaveAll,
-}
-
 /// <summary>The steps of one call of <c>paxtor_commit</c>, as its arrays, and their results.</summary>
 /// <remarks>Steps are numbered from 0 here, and from 1 in SQL.</remarks>
 internal sealed class Batch
@@ -50,7 +11,7 @@ internal sealed class Batch
     public const int IndexedKeyBytes = 2000;
 
     /// <summary>The session's fence, which most transactions of a batch compare, until a write may change it.</summary>
-    private (Compare Compare, int Step)? repeated;
+    private (Compare Compare, int Step)? reusableCondition;
 
     public List<int> Kinds { get; } = [];
 
@@ -63,6 +24,7 @@ internal sealed class Batch
 
     public List<byte[]?> Keys { get; } = [];
 
+    /// <summary>The exclusive end of a range that starts at the step's key.</summary>
     public List<byte[]?> Stops { get; } = [];
 
     public List<byte[]?> Values { get; } = [];
@@ -73,22 +35,25 @@ internal sealed class Batch
 
     public bool Writes { get; private set; }
 
-    /// <summary>The topics that the batch may change.</summary>
-    public Topics Topics { get; private set; }
+    /// <summary>The groups of keys that the batch may change.</summary>
+    public KeyGroups ChangedGroups { get; private set; }
 
     /// <summary>See <see cref="ChangeHint.Keys"/>.</summary>
     public List<int>? ChangedKeys { get; private set; } = [];
 
+    /// <summary>The numeric result of each step; see <see cref="StepKind"/>.</summary>
     public long[] Numbers { get; set; } = [];
 
+    /// <summary>The keys that each step has read, for <see cref="KeyValueReader"/>.</summary>
     public byte[]?[] Found { get; set; } = [];
 
-    /// <summary>The first step that did not run, because the answer had grown too large.</summary>
-    public int Reached => (int)Numbers[^1] - 1;
+    /// <summary>The first step that did not run. A large answer or a failed lock run stops a batch early.</summary>
+    public int StoppedAt => (int)Numbers[^1] - 1;
 
     /// <summary>Whether it only reads, and the routine of an earlier release has not locked the tables first.</summary>
     public bool MayMissRows => !Writes && Found.Length == Count;
 
+    /// <summary>Adds a step, and returns its index.</summary>
     public int Add(
         StepKind kind,
         int mode = 0,
@@ -117,18 +82,18 @@ internal sealed class Batch
     /// <summary>Adds a condition. The first of a transaction always runs, so its verdict can be repeated.</summary>
     public void AddCondition(in Compare compare, bool isFirst)
     {
-        if (repeated is { } earlier && earlier.Compare == compare)
+        if (reusableCondition is not null && reusableCondition.Value.Compare == compare)
         {
-            Add(StepKind.SameAs, arg: earlier.Step + 1);
+            Add(StepKind.SameAs, arg: reusableCondition.Value.Step + 1);
             return;
         }
 
         KeyRange range = compare.Range;
         bool isRevision =
-            compare is
-            { Operator: CompareOperator.Equal, Target: CompareTarget.CreateRevision or CompareTarget.ModRevision };
+            compare.Operator == CompareOperator.Equal
+            && compare.Target is CompareTarget.CreateRevision or CompareTarget.ModRevision;
         if (isFirst)
-            repeated = (compare, Count);
+            reusableCondition = (compare, Count);
         if (isRevision && range.IsSingle)
             Add(StepKind.RevisionIs, (int)compare.Target, arg: compare.Number, key: ArrayOf(range.Start.Memory));
         else if (isRevision && compare.Number == 0 && IsShort(range))
@@ -152,30 +117,33 @@ internal sealed class Batch
         byte[]? value = null
     ) => Add(kind, mode, jump, arg, ArrayOf(range.Start.Memory), StopOf(range), value);
 
-    /// <summary>Records that a step may change keys; null for any key.</summary>
-    /// <param name="range">The keys.</param>
-    /// <param name="isAwaited">For a single queue entry, whether it is removed and a waiter may watch for that.</param>
-    /// <returns>Their topics.</returns>
-    public Topics Changes(KeyRange? range, bool isAwaited)
+    /// <summary>Records that a step may change any key.</summary>
+    public void RecordUnknownChange()
     {
-        if (range is not { IsSingle: true, Start: var key })
-        {
-            (repeated, ChangedKeys) = (null, null);
-            return Topics = Topics.All;
-        }
-
-        if (repeated?.Compare.Range.Contains(key.Span) == true)
-            repeated = null;
-        Topics topic = TopicsOf.Key(key);
-        Topics |= topic;
-        if (topic != Topics.None && (isAwaited || topic != Topics.Locks))
-            ChangedKeys?.Add(key.GetHashCode());
-        return topic;
+        reusableCondition = null;
+        ChangedKeys = null;
+        ChangedGroups = KeyGroups.All;
     }
 
+    /// <summary>Records that a step may change a key, and returns the key's group.</summary>
+    /// <remarks>A lock's queue entry concerns a watch only if it is removed, and so may unblock a waiter.</remarks>
+    public KeyGroups RecordChange(StoreKey key, bool mayUnblockWaiter)
+    {
+        if (reusableCondition?.Compare.Range.Contains(key.Span) == true)
+            reusableCondition = null;
+        KeyGroups group = KeyGrouping.OfKey(key);
+        ChangedGroups |= group;
+        bool mayBeWatched = group == KeyGroups.Locks ? mayUnblockWaiter : group != KeyGroups.None;
+        if (mayBeWatched)
+            ChangedKeys?.Add(key.GetHashCode());
+        return group;
+    }
+
+    /// <summary>Whether the index alone decides which keys are in a range: see <see cref="IndexedKeyBytes"/>.</summary>
     public static bool IsShort(KeyRange range) =>
         !range.IsUnbounded && range.Start.Length < IndexedKeyBytes && range.End.Length <= IndexedKeyBytes;
 
+    /// <summary>Returns the bytes as an array, without a copy if they are a whole one.</summary>
     public static byte[] ArrayOf(ReadOnlyMemory<byte> bytes) =>
         MemoryMarshal.TryGetArray(bytes, out ArraySegment<byte> part) && part.Array?.Length == bytes.Length
             ? part.Array

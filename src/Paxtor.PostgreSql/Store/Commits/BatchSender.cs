@@ -3,138 +3,146 @@ using Paxtor.Foundation.Loop;
 namespace Paxtor.PostgreSql;
 
 /// <summary>
-/// Sends all waiting requests as one batch. One batch is in flight at a time, so batches grow with the load. On the
-/// loop.
+/// Sends all waiting requests as one <see cref="Batch"/>. One is in flight at a time, so batches grow with the load.
+/// On the loop.
 /// </summary>
-internal sealed class Committer : IDisposable
+/// <remarks>Requests complete after <see cref="StoreRoutines.Commit"/>, which explains why they are durable.</remarks>
+internal sealed class BatchSender : IDisposable
 {
     // With these, a batch holds the lock of the cluster for about 50 ms at most.
     private const int MaxSteps = 4096;
     private const int MaxBytes = 1 << 20;
 
-    /// <summary>Longer timers of the loop are coarse.</summary>
-    private static readonly TimeSpan MaxPatience = TimeSpan.FromMilliseconds(4);
-
-    /// <summary>The node repeats a failed release well within this time.</summary>
-    private static readonly TimeSpan RetryTime = TimeSpan.FromSeconds(2);
-
     private readonly EventLoop loop;
-    private readonly Lane lane;
+    private readonly StoreConnection connection;
     private readonly RequestQueue<BatchRequest> requests;
-    private readonly Action<Failure?> ended;
+    private readonly BatchDelay delay;
+    private readonly WriteFailures writeFailures;
+
+    /// <summary>Called after each batch, with the most revisions that it may have made.</summary>
     private readonly Action<ChangeHint, int> onCommitted;
-    private readonly LoopTimer timer;
-    private Batch batch = new();
+
+    /// <summary>Cached, to save an allocation per batch.</summary>
+    private readonly Action<CallFailure?> onBatchEnded;
+
+    /// <summary>Only causes a turn of the loop, at whose end <see cref="SendIfReady"/> runs.</summary>
+    private readonly LoopTimer delayTimer;
+    private Batch sent = new();
     private long sentAt;
-    private long endedAt;
-    private TimeSpan patience;
 
-    /// <summary>The callers that the last batch has answered, less the requests since.</summary>
-    private int awaited;
-
-    /// <summary>Whether they all came back within the patience, and whether those of the batch before did.</summary>
-    private (bool Last, bool Before) cameBack;
-    private (long First, long Last)? failedWrites;
-
-    /// <param name="loop">The loop.</param>
-    /// <param name="lane">The connection.</param>
-    /// <param name="timeout">The request time-out.</param>
-    /// <param name="onCommitted">Called after each batch, with the most revisions that it may have made.</param>
-    public Committer(EventLoop loop, Lane lane, TimeSpan timeout, Action<ChangeHint, int> onCommitted)
+    public BatchSender(EventLoop loop, StoreConnection connection, Action<ChangeHint, int> onCommitted)
     {
         this.loop = loop;
-        this.lane = lane;
+        this.connection = connection;
         this.onCommitted = onCommitted;
-        requests = new RequestQueue<BatchRequest>(loop, lane, timeout);
-        ended = Ended;
-        timer = loop.CreateTimer(static _ => { }, null);
-        loop.AtEndOfTurn(Flush);
+        requests = connection.CreateQueue<BatchRequest>();
+        delay = new BatchDelay(loop.Time);
+        writeFailures = new WriteFailures(loop.Time);
+        onBatchEnded = OnBatchEnded;
+        delayTimer = loop.CreateTimer(static _ => { }, null);
+        loop.AtEndOfTurn(SendIfReady);
     }
 
     public void Add(BatchRequest request)
     {
         requests.Add(request);
-        cameBack.Last |= --awaited == 0 && loop.Time.GetElapsedTime(endedAt) < patience;
+        delay.OnRequest();
     }
 
-    /// <summary>Whether all writes have failed for a time, and are still being repeated.</summary>
-    public bool HasFailedFor(TimeSpan time) =>
-        failedWrites is var (first, last)
-        && loop.Time.GetElapsedTime(first, last) >= time
-        && ((requests.Sent > 0 && batch.Writes) || loop.Time.GetElapsedTime(last) < RetryTime);
+    /// <inheritdoc cref="WriteFailures.HaveLasted"/>
+    public bool WritesHaveFailedFor(TimeSpan duration) =>
+        writeFailures.HaveLasted(duration, isWriteInFlight: requests.InFlight > 0 && sent.Writes);
 
     public void Dispose()
     {
-        timer.Dispose();
+        delayTimer.Dispose();
         requests.Dispose();
     }
 
-    private void Flush()
+    private void SendIfReady()
     {
-        if (requests.Count == 0 || requests.Sent > 0)
+        if (requests.Count == 0 || requests.InFlight > 0)
             return;
         requests.FailIfDenied();
-        if (lane.Free is not { } free || AwaitsMore())
+        StoreConnection? idle = connection.FindIdle();
+        if (idle is null)
             return;
-        timer.Cancel();
-        Batch next = new();
-        int count = 0;
-        while (count < requests.Count && next.Count < MaxSteps && next.Bytes < MaxBytes)
-            count += LockRun.TryAdd(next, requests, count) is > 0 and int run ? run : Add(next, requests[count]);
+
+        TimeSpan wait = delay.Remaining();
+        if (wait > TimeSpan.Zero)
+            delayTimer.Arm(wait);
+        else
+            Send(idle);
+    }
+
+    private void Send(StoreConnection idle)
+    {
+        delayTimer.Cancel();
+        Batch batch = new();
+        requests.InFlight = Fill(batch);
+        sent = batch;
         sentAt = loop.Time.GetTimestamp();
-        requests.Sent = count;
-        batch = next;
-        free.Send((link, known) => link.Commit(next, known), ended);
+        idle.Send((routines, known) => routines.Commit(batch, known), onBatchEnded);
     }
 
-    private static int Add(Batch batch, BatchRequest request)
+    /// <summary>Adds as many requests as fit, and returns their number.</summary>
+    private int Fill(Batch batch)
     {
-        request.First = batch.Count;
-        request.AddTo(batch);
-        batch.JumpHere(batch.Count - 1);
-        return 1;
-    }
-
-    /// <summary>
-    /// Waits for the callers that the last batch has answered, if callers have been coming back soon. Otherwise the
-    /// first of them would get a commit of its own, and the others would wait for two.
-    /// </summary>
-    private bool AwaitsMore()
-    {
-        TimeSpan left = patience - loop.Time.GetElapsedTime(endedAt);
-        if (awaited <= 0 || !cameBack.Before || left <= TimeSpan.Zero)
-            return false;
-        timer.Arm(left);
-        return true;
-    }
-
-    private void Ended(Failure? failure)
-    {
-        endedAt = loop.Time.GetTimestamp();
-        EngineMetrics.BatchDuration.Record(loop.Time.GetElapsedTime(sentAt, endedAt).TotalSeconds);
-        // A full disk or a locked table rejects the writes of all nodes, so none could take over from this one.
-        if (batch.Writes)
-            failedWrites = failure is null or { Kind: FailureKind.Rejected }
-                ? null
-                : (failedWrites?.First ?? endedAt, endedAt);
-        if (failure is not null)
-        {
-            requests.FailSent(failure);
-            return;
-        }
-
-        long revision = 0;
         int count = 0;
-        for (awaited = 0; count < requests.Sent && requests[count].First < batch.Reached; count++)
+        while (count < requests.Count && batch.Count < MaxSteps && batch.Bytes < MaxBytes)
         {
-            revision = Math.Max(revision, requests[count].Complete(batch));
-            awaited += requests[count].IsQueued ? 0 : 1;
+            LockRun? run = LockRun.Find(requests, count);
+            if (run is null)
+            {
+                requests[count].AddTo(batch);
+                count++;
+            }
+            else
+            {
+                run.AddTo(batch);
+                count += run.Length;
+            }
         }
-        if (awaited > 0)
-            cameBack = (false, cameBack.Last);
-        EngineMetrics.Requests.Add(count);
-        patience = TimeSpan.FromTicks(Math.Min(loop.Time.GetElapsedTime(sentAt, endedAt).Ticks / 2, MaxPatience.Ticks));
-        requests.Answered(count);
-        onCommitted(new ChangeHint(revision, batch.Topics, batch.ChangedKeys), batch.Writes ? count : 0);
+
+        return count;
+    }
+
+    private void OnBatchEnded(CallFailure? failure)
+    {
+        long endedAt = loop.Time.GetTimestamp();
+        EngineMetrics.BatchDuration.Record(loop.Time.GetElapsedTime(sentAt, endedAt).TotalSeconds);
+        if (sent.Writes)
+            writeFailures.Record(failure?.Kind);
+        if (failure is null)
+        {
+            CompleteRequests(endedAt);
+        }
+        else
+        {
+            delay.OnBatchFailed(endedAt);
+            requests.FailInFlight(failure);
+        }
+    }
+
+    /// <summary>Completes the requests that ran. If the server stopped early, the rest go in the next batch.</summary>
+    private void CompleteRequests(long endedAt)
+    {
+        long revision = 0;
+        int answered = 0;
+        int unblockedCallers = 0;
+        while (answered < requests.InFlight && requests[answered].FirstStep < sent.StoppedAt)
+        {
+            BatchRequest request = requests[answered];
+            long revisionAfter = request.Complete(sent);
+            revision = Math.Max(revision, revisionAfter);
+            if (!request.LeavesCallerWaiting)
+                unblockedCallers++;
+            answered++;
+        }
+
+        delay.OnBatchAnswered(sentAt, endedAt, unblockedCallers);
+        EngineMetrics.Requests.Add(answered);
+        requests.RemoveAnswered(answered);
+        onCommitted(new ChangeHint(revision, sent.ChangedGroups, sent.ChangedKeys), sent.Writes ? answered : 0);
     }
 }

@@ -23,90 +23,137 @@ internal sealed class LockRun
 
     private readonly List<TransactionRequest> members;
 
-    /// <summary>For each member, the one that entered the same queue just before it, or -1.</summary>
-    private readonly int[] follows;
-    private int first;
+    /// <summary>For each member, the index of the one that enters the same queue just before it, or -1.</summary>
+    private readonly int[] predecessors;
+    private int firstStep;
 
-    private LockRun(List<TransactionRequest> members) => (this.members, follows) = (members, new int[members.Count]);
-
-    /// <summary>Adds the run that begins at a request, and returns its length; 0 if none begins there.</summary>
-    public static int TryAdd(Batch batch, RequestQueue<BatchRequest> requests, int from)
+    private LockRun(List<TransactionRequest> members)
     {
-        if (requests.Count - from < MinLength || Candidate(requests[from]) is not { } leader)
-            return 0;
-        bool enters = Enters(leader.Transaction);
-        if (!enters && !Leaves(leader.Transaction))
-            return 0;
-        List<TransactionRequest> run = [];
-        HashSet<StoreKey> keys = [];
-        while (
-            run.Count < Math.Min(MaxLength, requests.Count - from)
-            && Candidate(requests[from + run.Count]) is { Transaction: var next } request
-            && (enters ? Enters(next) && IsSameSession(next, leader.Transaction) : Leaves(next))
-            && keys.Add(next.Then[^1].Range.Start)
-        )
-            run.Add(request);
-        if (run.Count < MinLength)
-            return 0;
-        new LockRun(run).AddTo(batch, enters);
-        return run.Count;
+        this.members = members;
+        predecessors = new int[members.Count];
+    }
+
+    public int Length => members.Count;
+
+    /// <summary>Leaving is one delete, and entering is a get and a put.</summary>
+    private bool IsLeaving => members[0].Transaction.Then.Length == 1;
+
+    /// <summary>Returns the run that begins at a request, or null.</summary>
+    public static LockRun? Find(RequestQueue<BatchRequest> requests, int from)
+    {
+        int available = Math.Min(MaxLength, requests.Count - from);
+        if (available < MinLength)
+            return null;
+        Transaction? first = Candidate(requests[from])?.Transaction;
+        if (first is null)
+            return null;
+        bool enters = Enters(first);
+        if (!enters && !Leaves(first))
+            return null;
+
+        List<TransactionRequest> members = [];
+        HashSet<StoreKey> entries = [];
+        while (members.Count < available)
+        {
+            TransactionRequest? request = Candidate(requests[from + members.Count]);
+            if (request is null)
+                break;
+            Transaction next = request.Transaction;
+            bool fits = enters ? Enters(next) && IsSameSession(next, first) : Leaves(next);
+            if (!fits)
+                break;
+            // One statement serves all members, so a second request for an entry would not see the first.
+            bool isNewEntry = entries.Add(next.Then[^1].Range.Start);
+            if (!isNewEntry)
+                break;
+            members.Add(request);
+        }
+
+        return members.Count < MinLength ? null : new LockRun(members);
+    }
+
+    public void AddTo(Batch batch)
+    {
+        if (IsLeaving)
+            AddLeaveSteps(batch);
+        else
+            AddEnterSteps(batch);
     }
 
     /// <summary>Returns the result of the member that has a step.</summary>
     public TransactionResult ResultOf(Batch batch, int step)
     {
-        int index = step - first;
-        long before = batch.Numbers[first];
-        if (members[index].Transaction.Then.Length == 1)
-            return new TransactionResult(true, before + index + 1, [new OperationResult(OperationKind.Delete, [], 1)]);
-        KeyValue[] newest = Items.Read(batch.Found[step]);
-        if (follows[index] is >= 0 and int ahead)
+        int index = step - firstStep;
+        long firstRevision = batch.Numbers[firstStep] + 1;
+        long revision = firstRevision + index;
+        if (IsLeaving)
+            return new TransactionResult(true, revision, [new OperationResult(OperationKind.Delete, [], 1)]);
+
+        KeyValue[] newest = KeyValueReader.Read(batch.Found[step]);
+        int predecessor = predecessors[index];
+        if (predecessor >= 0)
         {
-            Operation put = members[ahead].Transaction.Then[1];
-            newest = [new KeyValue(put.Range.Start, put.Value, before + ahead + 1, before + ahead + 1, 1, put.Lease)];
+            // The server reads the queues before it inserts any entry of the run.
+            Operation put = members[predecessor].Transaction.Then[1];
+            long created = firstRevision + predecessor;
+            newest = [new KeyValue(put.Range.Start, put.Value, created, created, 1, put.Lease)];
         }
 
         return new TransactionResult(
             true,
-            before + index + 1,
+            revision,
             [new OperationResult(OperationKind.Get, newest, newest.Length), TransactionRequest.PlainPut]
         );
     }
 
+    /// <summary>A request joins only one run, or one that cannot succeed would stop batch after batch.</summary>
     private static TransactionRequest? Candidate(BatchRequest request) =>
-        request is TransactionRequest { Run: null } transaction ? transaction : null;
+        request is TransactionRequest transaction && transaction.Run is null ? transaction : null;
 
-    private static bool Leaves(Transaction transaction) =>
-        transaction is { Compares: [], Then: [{ Kind: OperationKind.Delete, ReturnPrevious: false } delete] }
-        && IsEntry(delete.Range);
+    private static bool Leaves(Transaction transaction)
+    {
+        if (transaction.Compares.Length != 0 || transaction.Then.Length != 1)
+            return false;
+        ref readonly Operation delete = ref transaction.Then[0];
+        return delete.Kind == OperationKind.Delete && !delete.ReturnPrevious && IsEntry(delete.Range);
+    }
 
     /// <summary>Whether it checks a fence, reads the newest entry of a queue, and appends its own.</summary>
-    private static bool Enters(Transaction transaction) =>
-        transaction
-            is {
-                Compares: [_, var isNew],
-                Then: [
-                    {
-                        Kind: OperationKind.Get,
-                        SortBy: SortTarget.CreateRevision,
-                        Descending: true,
-                        Limit: 1,
-                        MaxCreateRevision: 0,
-                        CountOnly: false,
-                        IgnoresCount: true,
-                    } get,
-                    { Kind: OperationKind.Put, ReturnPrevious: false, Lease.IsNone: false } put,
-                ],
-            }
+    private static bool Enters(Transaction transaction)
+    {
+        if (transaction.Compares.Length != 2 || transaction.Then.Length != 2)
+            return false;
+        ref readonly Operation get = ref transaction.Then[0];
+        ref readonly Operation put = ref transaction.Then[1];
+        if (!ReadsNewest(get) || !PutsEntry(put))
+            return false;
+
+        StoreKey entry = put.Range.Start;
+        bool requiresNewEntry = transaction.Compares[1] == Compare.CreateIs(entry, 0);
+        bool startsAtQueue = get.Range.Start.Span.SequenceEqual(entry.Span[..^SuffixBytes]);
+        return requiresNewEntry && startsAtQueue && get.Range == KeyRange.Prefix(get.Range.Start);
+    }
+
+    private static bool ReadsNewest(in Operation get) =>
+        get.Kind == OperationKind.Get
+        && get.SortBy == SortTarget.CreateRevision
+        && get.Descending
+        && get.Limit == 1
+        && get.MaxCreateRevision == 0
+        && !get.CountOnly
+        && get.IgnoresCount;
+
+    private static bool PutsEntry(in Operation put) =>
+        put.Kind == OperationKind.Put
+        && !put.ReturnPrevious
+        && !put.Lease.IsNone
         && IsEntry(put.Range)
-        && put.Value.Length <= MaxValueBytes
-        && isNew == Compare.CreateIs(put.Range.Start, 0)
-        && get.Range.Start.Span.SequenceEqual(put.Range.Start.Span[..^SuffixBytes])
-        && get.Range == KeyRange.Prefix(get.Range.Start);
+        && put.Value.Length <= MaxValueBytes;
 
     private static bool IsEntry(KeyRange range) =>
-        range is { IsSingle: true, Start.Length: <= Batch.IndexedKeyBytes }
-        && TopicsOf.Key(range.Start) == Topics.Locks;
+        range.IsSingle
+        && range.Start.Length <= Batch.IndexedKeyBytes
+        && KeyGrouping.OfKey(range.Start) == KeyGroups.Locks;
 
     /// <summary>The fence is checked once, so no member may write it.</summary>
     private static bool IsSameSession(Transaction one, Transaction other) =>
@@ -114,42 +161,45 @@ internal sealed class LockRun
         && one.Then[1].Lease == other.Then[1].Lease
         && !one.Compares[0].Range.Contains(one.Then[1].Range.Start.Span);
 
-    private void AddTo(Batch batch, bool enters)
+    private void AddLeaveSteps(Batch batch)
     {
-        if (enters)
+        firstStep = batch.Count;
+        foreach (TransactionRequest member in members)
         {
-            // Without a jump, a condition that fails ends the batch.
-            batch.AddCondition(members[0].Transaction.Compares[0], isFirst: true);
-            batch.Add(StepKind.LeaseLives, arg: members[0].Transaction.Then[1].Lease.Value);
+            StoreKey entry = member.Transaction.Then[0].Range.Start;
+            batch.RecordChange(entry, mayUnblockWaiter: !member.Transaction.IsPassedOn);
+            int step = batch.Add(StepKind.LeaveAll, jump: firstStep + Length, key: Batch.ArrayOf(entry.Memory));
+            member.Join(this, step);
         }
+    }
 
-        first = batch.Count;
+    private void AddEnterSteps(Batch batch)
+    {
+        // Without a jump, a condition that fails ends the batch.
+        batch.AddCondition(members[0].Transaction.Compares[0], isFirst: true);
+        batch.Add(StepKind.LeaseLives, arg: members[0].Transaction.Then[1].Lease.Value);
+
+        firstStep = batch.Count;
         // No encoded lock key is the start of another, so queues do not overlap.
         Dictionary<StoreKey, int> lastInQueue = [];
-        for (int i = 0; i < members.Count; i++)
+        for (int i = 0; i < Length; i++)
         {
-            Operation[] operations = members[i].Transaction.Then;
-            Operation write = operations[^1];
-            byte[] key = Batch.ArrayOf(write.Range.Start.Memory);
-            batch.Changes(write.Range, isAwaited: !enters && !members[i].Transaction.IsPassedOn);
-            members[i].Join(this);
-            if (!enters)
-            {
-                members[i].First = batch.Add(StepKind.LeaveAll, jump: first + members.Count, key: key);
-                continue;
-            }
-
-            KeyRange queue = operations[0].Range;
-            follows[i] = lastInQueue.GetValueOrDefault(queue.Start, -1);
+            KeyRange queue = members[i].Transaction.Then[0].Range;
+            Operation put = members[i].Transaction.Then[1];
+            predecessors[i] = lastInQueue.GetValueOrDefault(queue.Start, -1);
             lastInQueue[queue.Start] = i;
-            members[i].First = batch.Add(
+
+            batch.RecordChange(put.Range.Start, mayUnblockWaiter: false);
+            bool readsQueue = predecessors[i] < 0;
+            int step = batch.Add(
                 StepKind.EnterAll,
-                jump: first + members.Count,
-                arg: write.Lease.Value,
-                key: key,
-                stop: follows[i] < 0 ? Batch.ArrayOf(queue.End.Memory) : null,
-                value: Batch.ArrayOf(write.Value)
+                jump: firstStep + Length,
+                arg: put.Lease.Value,
+                key: Batch.ArrayOf(put.Range.Start.Memory),
+                stop: readsQueue ? Batch.ArrayOf(queue.End.Memory) : null,
+                value: Batch.ArrayOf(put.Value)
             );
+            members[i].Join(this, step);
         }
     }
 }

@@ -29,9 +29,15 @@ internal sealed class TransactionRequest(EventLoop loop, Transaction transaction
 
     public override bool Writes => !transaction.IsReadOnly;
 
-    public void Join(LockRun run) => (Run, elseAt) = (run, -1);
+    /// <summary>Records that it is sent as one step of a run.</summary>
+    public void Join(LockRun run, int step)
+    {
+        Run = run;
+        FirstStep = step;
+        elseAt = -1;
+    }
 
-    public override void AddTo(Batch batch)
+    protected override void AddSteps(Batch batch)
     {
         Compare[] compares = transaction.Compares;
         for (int i = 0; i < compares.Length; i++)
@@ -39,10 +45,12 @@ internal sealed class TransactionRequest(EventLoop loop, Transaction transaction
         int thenAt = batch.Count;
         AddBranch(batch, transaction.Then, compares);
         elseAt = batch.Count;
-        for (int step = First; step < thenAt; step++)
+        for (int step = FirstStep; step < thenAt; step++)
             batch.JumpHere(step);
         if (compares.Length > 0)
             AddBranch(batch, transaction.Else, []);
+
+        // The end of either branch, and a failed lease check, continue with the next request.
         for (int step = thenAt; step < batch.Count; step++)
         {
             if ((StepKind)batch.Kinds[step] is StepKind.End or StepKind.LeaseLives)
@@ -52,56 +60,78 @@ internal sealed class TransactionRequest(EventLoop loop, Transaction transaction
 
     public override long Complete(Batch batch)
     {
-        if (elseAt < 0)
+        bool wasSentInRun = elseAt < 0;
+        if (wasSentInRun)
         {
-            TransactionResult result = Run!.ResultOf(batch, First);
+            TransactionResult result = Run!.ResultOf(batch, FirstStep);
             Answer(result);
             return result.Revision;
         }
 
-        int step = First + transaction.Compares.Length;
-        bool succeeded = !batch.Numbers.AsSpan(First..step).ContainsAnyExcept(0);
-        step = succeeded ? step : elseAt;
-        for (; (StepKind)batch.Kinds[step] == StepKind.LeaseLives; step++)
+        int thenAt = FirstStep + transaction.Compares.Length;
+        bool succeeded = !batch.Numbers.AsSpan(FirstStep..thenAt).ContainsAnyExcept(0);
+        int step = succeeded ? thenAt : elseAt;
+        while ((StepKind)batch.Kinds[step] == StepKind.LeaseLives)
         {
-            if (batch.Numbers[step] == 0)
-                continue;
-            Fail(new LeaseNotFoundException(new LeaseId(batch.Args[step])));
-            return 0;
+            if (batch.Numbers[step] != 0)
+            {
+                Fail(new LeaseNotFoundException(new LeaseId(batch.Args[step])));
+                return 0;
+            }
+
+            step++;
         }
 
+        return CompleteBranch(batch, step, succeeded);
+    }
+
+    public override void Fail(StoreException error) => done.TrySetException(error);
+
+    /// <summary>Reads the operations' results, in the order in which <see cref="AddBranch"/> adds steps.</summary>
+    private long CompleteBranch(Batch batch, int step, bool succeeded)
+    {
         Operation[] operations = succeeded ? transaction.Then : transaction.Else;
         OperationResult[] results = new OperationResult[operations.Length];
         long bytes = 0;
         for (int i = 0; i < results.Length; i++)
         {
             ref readonly Operation operation = ref operations[i];
-            byte[]? found = Reads(operation) ? batch.Found[step++] : null;
-            bytes += found?.Length ?? 0;
-            KeyValue[] items = Items.Read(found);
-            long count =
-                operation.Kind != OperationKind.Get || Counts(operation) ? batch.Numbers[step++] : items.Length;
-            results[i] =
-                operation.Kind == OperationKind.Put && found is null
-                    ? PlainPut
-                    : new OperationResult(operation.Kind, items, count);
+            byte[]? found = null;
+            if (Reads(operation))
+            {
+                found = batch.Found[step];
+                bytes += found?.Length ?? 0;
+                step++;
+            }
+
+            KeyValue[] items = KeyValueReader.Read(found);
+            long count = items.Length;
+            if (operation.Kind != OperationKind.Get || Counts(operation))
+            {
+                count = batch.Numbers[step];
+                step++;
+            }
+
+            bool isPlainPut = operation.Kind == OperationKind.Put && found is null;
+            results[i] = isPlainPut ? PlainPut : new OperationResult(operation.Kind, items, count);
         }
 
+        long revision = batch.Numbers[step];
         int limit = PostgreSqlStore.RequestLimits.MaxResponseBytes;
         if (bytes <= limit)
-            Answer(new TransactionResult(succeeded, batch.Numbers[step], results));
+            Answer(new TransactionResult(succeeded, revision, results));
         else if (Writes)
             Fail(new OutcomeUnknownException($"The transaction was executed, but its answer exceeds {limit} bytes."));
         else
             Fail(new InvalidStoreRequestException($"The answer exceeds {limit} bytes. Read with a limit."));
-        return batch.Numbers[step];
+        return revision;
     }
-
-    public override void Fail(StoreException error) => done.TrySetException(error);
 
     private void Answer(TransactionResult result)
     {
-        IsQueued = transaction.LazyUnderPrefix.Length > 0 && result.Results is [{ First: not null }, ..];
+        // A lock request first reads its predecessor in the queue.
+        bool changesLockQueue = transaction.LazyUnderPrefix.Length > 0;
+        LeavesCallerWaiting = changesLockQueue && result.Results.Length > 0 && result.Results[0].First is not null;
         done.TrySetResult(result);
     }
 
@@ -110,16 +140,22 @@ internal sealed class TransactionRequest(EventLoop loop, Transaction transaction
         operation.Kind == OperationKind.Get ? !operation.CountOnly : operation.ReturnPrevious;
 
     /// <summary>Whether a get needs a step that counts, because it may not return all keys of its range.</summary>
-    private static bool Counts(in Operation get) =>
-        get.CountOnly || (!get.IgnoresCount && (get.MaxCreateRevision > 0 || (get.Limit > 0 && !get.Range.IsSingle)));
+    private static bool Counts(in Operation get)
+    {
+        bool mayOmitKeys = get.MaxCreateRevision > 0 || (get.Limit > 0 && !get.Range.IsSingle);
+        return get.CountOnly || (mayOmitKeys && !get.IgnoresCount);
+    }
 
-    private void AddBranch(Batch batch, Operation[] operations, Compare[] held)
+    private void AddBranch(Batch batch, Operation[] operations, Compare[] knownTrue)
     {
         LeaseId previous = LeaseId.None;
         foreach (ref readonly Operation operation in operations.AsSpan())
         {
             if (!operation.Lease.IsNone && operation.Lease != previous)
-                batch.Add(StepKind.LeaseLives, arg: (previous = operation.Lease).Value);
+            {
+                batch.Add(StepKind.LeaseLives, arg: operation.Lease.Value);
+                previous = operation.Lease;
+            }
         }
 
         foreach (ref readonly Operation operation in operations.AsSpan())
@@ -127,7 +163,7 @@ internal sealed class TransactionRequest(EventLoop loop, Transaction transaction
             if (Reads(operation))
                 AddRead(batch, operation.Kind == OperationKind.Get ? operation : Operation.Get(operation.Range));
             if (operation.Kind != OperationKind.Get)
-                AddWrite(batch, operation, held);
+                AddWrite(batch, operation, knownTrue);
             else if (Counts(operation))
                 batch.AddRange(StepKind.Count, operation.Range);
         }
@@ -138,9 +174,9 @@ internal sealed class TransactionRequest(EventLoop loop, Transaction transaction
     private static void AddRead(Batch batch, in Operation get)
     {
         long upTo = get.MaxCreateRevision > 0 ? get.MaxCreateRevision : long.MaxValue;
-        if (get is { Range.IsSingle: true, MaxCreateRevision: 0, OmitValuesOver: 0 })
+        if (get.Range.IsSingle && get.MaxCreateRevision == 0 && get.OmitValuesOver == 0)
             batch.Add(StepKind.GetKey, key: Batch.ArrayOf(get.Range.Start.Memory));
-        else if (get is { SortBy: SortTarget.CreateRevision, Limit: 1 } && Batch.IsShort(get.Range))
+        else if (get.SortBy == SortTarget.CreateRevision && get.Limit == 1 && Batch.IsShort(get.Range))
             batch.AddRange(get.Descending ? StepKind.GetNewest : StepKind.GetOldest, get.Range, arg: upTo);
         else
         {
@@ -150,30 +186,39 @@ internal sealed class TransactionRequest(EventLoop loop, Transaction transaction
         }
     }
 
-    private void AddWrite(Batch batch, in Operation write, Compare[] held)
+    private void AddWrite(Batch batch, in Operation write, Compare[] knownTrue)
     {
         KeyRange range = write.Range;
-        int topic = (int)batch.Changes(range, write.Kind == OperationKind.Delete && !transaction.IsPassedOn);
-        byte[] key = Batch.ArrayOf(range.Start.Memory);
-        if (write.Kind == OperationKind.Put)
+        bool deletes = write.Kind == OperationKind.Delete;
+        if (deletes && !range.IsSingle)
         {
-            StepKind kind = key.Length <= Batch.IndexedKeyBytes && IsAbsent(key, held) ? StepKind.Insert : StepKind.Put;
-            batch.Add(kind, topic, arg: write.Lease.Value, key: key, value: Batch.ArrayOf(write.Value));
-        }
-        else if (range.IsSingle)
-            batch.Add(StepKind.DeleteKey, topic, key: key);
-        else
+            batch.RecordUnknownChange();
             batch.AddRange(StepKind.DeleteRange, range);
+            return;
+        }
+
+        KeyGroups group = batch.RecordChange(range.Start, mayUnblockWaiter: deletes && !transaction.IsPassedOn);
+        byte[] key = Batch.ArrayOf(range.Start.Memory);
+        if (deletes)
+        {
+            batch.Add(StepKind.DeleteKey, (int)group, key: key);
+            return;
+        }
+
+        bool canInsert = key.Length <= Batch.IndexedKeyBytes && IsAbsent(key, knownTrue);
+        StepKind kind = canInsert ? StepKind.Insert : StepKind.Put;
+        batch.Add(kind, (int)group, arg: write.Lease.Value, key: key, value: Batch.ArrayOf(write.Value));
     }
 
-    private static bool IsAbsent(byte[] key, Compare[] held)
+    private static bool IsAbsent(byte[] key, Compare[] knownTrue)
     {
-        foreach (ref readonly Compare compare in held.AsSpan())
+        foreach (ref readonly Compare compare in knownTrue.AsSpan())
         {
-            if (
-                compare is { Target: CompareTarget.CreateRevision, Operator: CompareOperator.Equal, Number: 0 }
-                && compare.Range.Contains(key)
-            )
+            bool provesAbsence =
+                compare.Target == CompareTarget.CreateRevision
+                && compare.Operator == CompareOperator.Equal
+                && compare.Number == 0;
+            if (provesAbsence && compare.Range.Contains(key))
                 return true;
         }
 

@@ -13,13 +13,18 @@ namespace Paxtor.PostgreSql;
 /// </remarks>
 internal sealed partial class ApplicationPool(ApplicationLogin login, ILogger log)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    /// <summary>The SQLSTATE class of refused logins.</summary>
+    private const string LoginErrorClass = "28";
+
+    // Both waits need a connection from the pool, which may be full.
+    private static readonly TimeSpan BorrowTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RoleTimeout = TimeSpan.FromSeconds(2.5);
 
     // The application may trust only a root that it has set in code, where the node would trust all public ones.
     private readonly bool mayHideRoot =
         new NpgsqlConnectionStringBuilder(login.Source.ConnectionString) is
         { SslMode: >= SslMode.VerifyCA, RootCertificate: null };
-    private Task<object?>? role;
+    private Task<object?>? lastRoleQuery;
     private bool hasWarned;
 
     /// <summary>How long the pool may take to report that it is full, if every connection comes from it.</summary>
@@ -30,22 +35,30 @@ internal sealed partial class ApplicationPool(ApplicationLogin login, ILogger lo
         error.GetBaseException() is SocketException or IOException or TimeoutException;
 
     /// <summary>Opens a connection outside the pool if that is possible.</summary>
-    public NpgsqlConnection Avoid(Func<NpgsqlConnection> openOwn) =>
-        mayHideRoot ? Borrow("Or set Root Certificate in its connection string.") : OpenOrBorrow(openOwn);
+    public NpgsqlConnection OpenOrBorrow(Func<NpgsqlConnection> openOwn) =>
+        mayHideRoot ? Borrow("Or set Root Certificate in its connection string.") : PreferOwn(openOwn);
 
     public static bool IsFull(Exception error) =>
         error is PostgresException { SqlState: PostgresErrorCodes.TooManyConnections }
         || error.Message.Contains("pool has been exhausted", StringComparison.Ordinal)
         || (error.InnerException is AggregateException hosts && hosts.InnerExceptions.Any(IsFull));
 
-    private NpgsqlConnection OpenOrBorrow(Func<NpgsqlConnection> openOwn)
+    private static bool SucceedsWithin(Task task, TimeSpan timeout) =>
+        Task.WaitAny([task], timeout) == 0 && task.Exception is null;
+
+    private NpgsqlConnection PreferOwn(Func<NpgsqlConnection> openOwn)
     {
-        Task<object?> asked = role = role is { Exception: null } known ? known : Connector.OnThreadAsync(ReadRole);
+        Task<object?>? roleQuery = lastRoleQuery;
+        if (roleQuery is null || roleQuery.Exception is not null)
+            roleQuery = Connector.OnThreadAsync(ReadRole);
+        lastRoleQuery = roleQuery;
+
         NpgsqlConnection? own = null;
         try
         {
             own = openOwn();
-            if (Task.WaitAny([asked], 2.5 * Patience) == 0 && asked is { Exception: null, Result: string name })
+            bool hasRole = SucceedsWithin(roleQuery, RoleTimeout);
+            if (hasRole && roleQuery.Result is string name)
                 own.Run(own.ConnectionTimeout, $"SET ROLE {name}");
             return own;
         }
@@ -53,7 +66,8 @@ internal sealed partial class ApplicationPool(ApplicationLogin login, ILogger lo
         {
             // The pool may have an idle connection. Otherwise the server may have a free one first.
             Task<NpgsqlConnection?> idle = Connector.OnThreadAsync<NpgsqlConnection?>(() => Borrow(e.Message));
-            if (Task.WaitAny([idle], Patience) == 0 && idle.Exception is null)
+            bool isBorrowed = SucceedsWithin(idle, BorrowTimeout);
+            if (isBorrowed)
                 return idle.Result!;
             Connector.Abandon(idle);
             throw;
@@ -61,8 +75,11 @@ internal sealed partial class ApplicationPool(ApplicationLogin login, ILogger lo
         catch (Exception e)
         {
             own?.Dispose();
-            // The class 28 has the refused logins.
-            if (IsUnreachable(e) || e is PostgresException { SqlState: not ['2', '8', ..] })
+            // The pool may know a login or a certificate that the node lacks, but cannot help with other errors.
+            bool isOtherServerError =
+                e is PostgresException refusal
+                && !refusal.SqlState.StartsWith(LoginErrorClass, StringComparison.Ordinal);
+            if (IsUnreachable(e) || isOtherServerError)
                 throw;
             return Borrow(e.GetBaseException().Message);
         }
@@ -80,7 +97,8 @@ internal sealed partial class ApplicationPool(ApplicationLogin login, ILogger lo
         // After one broken connection, Npgsql would avoid the primary for as long as a session lives.
         (login.Source as NpgsqlMultiHostDataSource)?.ClearDatabaseStates();
         NpgsqlConnection connection = Open();
-        if (!Interlocked.Exchange(ref hasWarned, true))
+        bool hadWarned = Interlocked.Exchange(ref hasWarned, true);
+        if (!hadWarned)
             LogBorrowed(log, reason);
         return connection;
     }

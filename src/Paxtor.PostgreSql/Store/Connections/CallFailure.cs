@@ -21,7 +21,7 @@ internal enum FailureKind
 }
 
 /// <summary>Why a call has failed, with the remedy.</summary>
-internal sealed record Failure(string Message, FailureKind Kind)
+internal sealed record CallFailure(string Message, FailureKind Kind)
 {
     /// <summary>Raised by a routine that finds the head not current.</summary>
     public const string MustOpen = "PX001";
@@ -42,14 +42,16 @@ internal sealed record Failure(string Message, FailureKind Kind)
                 or PostgresErrorCodes.UndefinedTable;
 
     /// <summary>Explains an error. Only those that cannot follow a commit are known to have changed nothing.</summary>
-    public static Failure Of(Exception error, EngineSettings settings)
+    public static CallFailure Of(Exception error, EngineSettings settings)
     {
         string server = $"PostgreSQL at {settings.Server}";
         if (error is PaxtorConfigurationException)
-            return new Failure(error.Message, FailureKind.Denied);
-        if ((error as PostgresException ?? Inner(error)) is not { } refusal)
-            return new Failure($"The connection to {server} failed: {Sentence(error)}", FailureKind.Unknown);
+            return new CallFailure(error.Message, FailureKind.Denied);
+        PostgresException? refusal = error as PostgresException ?? Inner(error);
+        if (refusal is null)
+            return new CallFailure($"The connection to {server} failed: {Sentence(error)}", FailureKind.Unknown);
         string said = $"{refusal.MessageText.TrimEnd('.')} ({refusal.SqlState}).";
+        // ERROR rolls the transaction back. FATAL or PANIC can also follow its commit.
         bool isAborted = refusal.InvariantSeverity == "ERROR";
         return refusal.SqlState switch
         {
@@ -99,7 +101,7 @@ internal sealed record Failure(string Message, FailureKind Kind)
             _ => new($"{server} reported an error: {said}", FailureKind.Unknown),
         };
 
-        Failure NoDatabase() =>
+        CallFailure NoDatabase() =>
             new(
                 $"{server} lacks the database: {said} Create it, or correct Database in the connection string.",
                 FailureKind.Unusable
@@ -108,7 +110,7 @@ internal sealed record Failure(string Message, FailureKind Kind)
                 IsAbsence = true,
             };
 
-        Failure DeniedLogin() =>
+        CallFailure DeniedLogin() =>
             new($"{server} refused the login: {said} Correct the user and the password.", FailureKind.Denied);
     }
 
@@ -126,8 +128,10 @@ internal sealed record Failure(string Message, FailureKind Kind)
     private static PostgresException? Inner(Exception error) =>
         (error.InnerException as AggregateException)?.InnerExceptions.OfType<PostgresException>().FirstOrDefault();
 
-    private static string Sentence(Exception error) =>
-        error.GetBaseException() is var cause && cause != error
-            ? $"{FaultInfo.MessageOf(error).TrimEnd('.')} ({FaultInfo.MessageOf(cause).TrimEnd('.')})."
-            : $"{FaultInfo.MessageOf(error).TrimEnd('.')}.";
+    private static string Sentence(Exception error)
+    {
+        string message = FaultInfo.MessageOf(error).TrimEnd('.');
+        Exception cause = error.GetBaseException();
+        return cause == error ? $"{message}." : $"{message} ({FaultInfo.MessageOf(cause).TrimEnd('.')}).";
+    }
 }

@@ -15,11 +15,14 @@ namespace Paxtor.PostgreSql;
 /// </remarks>
 internal sealed class Connector(EngineSettings settings, TimeProvider time, ILogger log) : IDisposable
 {
+    /// <summary>How long one host may take before the next is tried too.</summary>
     private static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(300);
+
+    /// <summary>After this long without a free connection, waiters for locks are suspected of holding all.</summary>
     private static readonly TimeSpan DeadlockTime = TimeSpan.FromSeconds(10);
 
     private readonly NpgsqlDataSource[] hosts = [.. settings.Hosts.Select(static create => create())];
-    private readonly ApplicationPool? pool = settings.Login is { } login ? new(login, log) : null;
+    private readonly ApplicationPool? pool = settings.Login is null ? null : new(settings.Login, log);
     private readonly ConcurrentDictionary<(string Host, int Port), ServerContact> contacts = new();
     private volatile int primary;
     private long fullSince;
@@ -47,11 +50,13 @@ internal sealed class Connector(EngineSettings settings, TimeProvider time, ILog
     /// <exception cref="PaxtorConfigurationException">The application may hold all connections.</exception>
     public NpgsqlConnection Open()
     {
-        long since = Volatile.Read(ref fullSince) is not 0 and var earlier ? earlier : time.GetTimestamp();
+        long since = Volatile.Read(ref fullSince);
+        if (since == 0)
+            since = time.GetTimestamp();
         bool isFull = false;
         try
         {
-            NpgsqlConnection connection = pool?.Avoid(OpenOwn) ?? OpenOwn();
+            NpgsqlConnection connection = pool?.OpenOrBorrow(OpenOwn) ?? OpenOwn();
             _ = ContactOf(connection).LocateAsync();
             return connection;
         }
@@ -59,8 +64,9 @@ internal sealed class Connector(EngineSettings settings, TimeProvider time, ILog
         catch (NpgsqlException e) when (ApplicationPool.IsFull(e))
         {
             isFull = !HasConnection;
-            TimeSpan shutOut = isFull ? time.GetElapsedTime(since) : default;
-            if (shutOut < DeadlockTime || (pool is null && !HasOtherConnections()))
+            bool staysFull = isFull && time.GetElapsedTime(since) >= DeadlockTime;
+            bool mayBeDeadlock = staysFull && (pool is not null || HasOtherConnections());
+            if (!mayBeDeadlock)
                 throw;
             throw new PaxtorConfigurationException(
                 "PostgreSQL or the application's pool has no free connection for Paxtor. Acquire locks before opening "
@@ -98,8 +104,8 @@ internal sealed class Connector(EngineSettings settings, TimeProvider time, ILog
     /// <summary>Begins with the last primary. While one host is silent, the others are asked again and again.</summary>
     private NpgsqlConnection OpenOwn()
     {
-        if (hosts is [var only])
-            return OpenIfPrimary(only)!;
+        if (hosts.Length == 1)
+            return OpenIfPrimary(hosts[0])!;
         var attempts = new Task<NpgsqlConnection?>?[hosts.Length];
         Dictionary<int, Exception?> refusals = [];
         try
@@ -111,15 +117,16 @@ internal sealed class Connector(EngineSettings settings, TimeProvider time, ILog
                 Task.WaitAny([.. attempts.OfType<Task>()], HeadStart);
                 for (int i = 0; i < hosts.Length; i++)
                 {
-                    if (attempts[i] is not { IsCompleted: true } ended)
+                    Task<NpgsqlConnection?>? attempt = attempts[i];
+                    if (attempt is null || !attempt.IsCompleted)
                         continue;
                     attempts[i] = null;
-                    refusals[i] = ended.Exception?.InnerException;
+                    refusals[i] = attempt.Exception?.InnerException;
                     ObjectDisposedException.ThrowIf(refusals[i] is ObjectDisposedException, this);
-                    if (refusals[i] is null && ended.Result is { } connection)
+                    if (refusals[i] is null && attempt.Result is not null)
                     {
                         primary = i;
-                        return connection;
+                        return attempt.Result;
                     }
                 }
             }
@@ -130,7 +137,8 @@ internal sealed class Connector(EngineSettings settings, TimeProvider time, ILog
         }
 
         // A server's answer says more than a host that is down.
-        if (refusals.Values.OfType<Exception>().MinBy(ApplicationPool.IsUnreachable) is { } error)
+        Exception? error = refusals.Values.OfType<Exception>().MinBy(ApplicationPool.IsUnreachable);
+        if (error is not null)
             ExceptionDispatchInfo.Throw(error);
         throw new NpgsqlException("Each host is a standby.");
     }

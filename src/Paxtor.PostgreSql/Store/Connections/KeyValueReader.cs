@@ -4,7 +4,7 @@ using Paxtor.Coordination;
 namespace Paxtor.PostgreSql;
 
 /// <summary>Reads keys in the form that <c>paxtor_item</c> gives them.</summary>
-internal static class Items
+internal static class KeyValueReader
 {
     private const int HeaderBytes = 40;
 

@@ -5,35 +5,36 @@ using Paxtor.Foundation.Time;
 namespace Paxtor.PostgreSql;
 
 /// <summary>The requests of one connection, in order. Each ends within the request time-out. On the loop.</summary>
-/// <typeparam name="T">The kind of request.</typeparam>
 internal sealed class RequestQueue<T> : IDisposable
     where T : Request
 {
     private readonly EventLoop loop;
-    private readonly Lane lane;
     private readonly TimeSpan timeout;
+    private readonly string timeoutMessage;
+    private readonly Func<CallFailure?> readOutage;
     private readonly LoopTimer timer;
     private readonly List<T> requests = [];
 
-    /// <summary>The requests before this index have timed out, and the server still has them.</summary>
-    private int expired;
+    /// <summary>The number of requests that have timed out, but keep their place until their call returns.</summary>
+    private int timedOutInFlight;
     private bool isArmed;
     private bool disposed;
 
-    public RequestQueue(EventLoop loop, Lane lane, TimeSpan timeout)
+    public RequestQueue(EventLoop loop, TimeSpan timeout, string timeoutMessage, Func<CallFailure?> readOutage)
     {
         this.loop = loop;
-        this.lane = lane;
         this.timeout = timeout;
-        timer = loop.CreateTimer(static s => ((RequestQueue<T>)s!).Expire(), this);
+        this.timeoutMessage = timeoutMessage;
+        this.readOutage = readOutage;
+        timer = loop.CreateTimer(static s => ((RequestQueue<T>)s!).FailOverdue(), this);
     }
 
     public int Count => requests.Count;
 
     /// <summary>The number of requests, from the first on, that the server has.</summary>
-    public int Sent { get; set; }
+    public int InFlight { get; set; }
 
-    private static Failure Stopped => new("The node has stopped.", FailureKind.Unknown);
+    private static CallFailure Stopped => new("The node has stopped.", FailureKind.Unknown);
 
     public T this[int index] => requests[index];
 
@@ -53,26 +54,29 @@ internal sealed class RequestQueue<T> : IDisposable
     }
 
     /// <summary>Removes the first requests. The others that were sent did not run, and wait again.</summary>
-    public void Answered(int count)
+    public void RemoveAnswered(int count)
     {
-        requests.RemoveRange(0, Math.Max(count, expired));
-        Sent = expired = 0;
+        // A request that has timed out is never sent again, since its caller has moved on.
+        requests.RemoveRange(0, Math.Max(count, timedOutInFlight));
+        InFlight = 0;
+        timedOutInFlight = 0;
     }
 
-    public void FailSent(Failure failure)
+    public void FailInFlight(CallFailure failure)
     {
-        for (int i = 0; i < Sent; i++)
-            requests[i].Fail(failure.ToException(requests[i].Writes));
-        Answered(Sent);
+        for (int i = 0; i < InFlight; i++)
+            Fail(i, failure);
+        RemoveAnswered(InFlight);
     }
 
     /// <summary>Fails the waiting requests if the server has refused the login, since waiting would not help.</summary>
     public void FailIfDenied()
     {
-        if (Sent > 0 || lane.Outage is not { Kind: FailureKind.Denied } denial)
+        CallFailure? outage = readOutage();
+        if (InFlight > 0 || outage?.Kind != FailureKind.Denied)
             return;
-        Sent = Count;
-        FailSent(denial);
+        InFlight = Count;
+        FailInFlight(outage);
     }
 
     public void Dispose()
@@ -80,24 +84,30 @@ internal sealed class RequestQueue<T> : IDisposable
         disposed = true;
         timer.Dispose();
         for (int i = 0; i < Count; i++)
-            requests[i].Fail(Stopped.ToException(i < Sent && requests[i].Writes));
-        Answered(Count);
+            Fail(i, Stopped);
+        RemoveAnswered(Count);
     }
 
-    private void Expire()
+    private void Fail(int index, CallFailure failure)
+    {
+        bool mayHaveRun = index < InFlight && requests[index].Writes;
+        requests[index].Fail(failure.ToException(mayHaveRun));
+    }
+
+    private void FailOverdue()
     {
         long now = loop.Time.GetTimestamp();
-        int end = expired;
-        for (; end < Count && requests[end].Deadline <= now; end++)
+        int end = timedOutInFlight;
+        while (end < Count && requests[end].Deadline <= now)
         {
-            Failure failure = new(lane.Outage?.Message ?? lane.Silence, FailureKind.Unknown);
-            requests[end].Fail(failure.ToException(end < Sent && requests[end].Writes));
+            Fail(end, new CallFailure(readOutage()?.Message ?? timeoutMessage, FailureKind.Unknown));
+            end++;
         }
 
-        expired = Math.Min(end, Sent);
-        requests.RemoveRange(expired, end - expired);
-        isArmed = expired < Count;
+        timedOutInFlight = Math.Min(end, InFlight);
+        requests.RemoveRange(timedOutInFlight, end - timedOutInFlight);
+        isArmed = timedOutInFlight < Count;
         if (isArmed)
-            timer.Arm(loop.Time.Until(requests[expired].Deadline));
+            timer.Arm(loop.Time.Until(requests[timedOutInFlight].Deadline));
     }
 }

@@ -10,40 +10,33 @@ internal sealed partial class ServerHealth : IDisposable
     /// <summary>A node polls every second, and must notice the loss of the quorum within two.</summary>
     private static readonly TimeSpan SilenceLimit = TimeSpan.FromMilliseconds(1950);
 
-    /// <summary>How long a rejected request counts as a problem. Reads and renewals may succeed meanwhile.</summary>
-    private static readonly TimeSpan RejectionMemory = TimeSpan.FromSeconds(10);
-
     private readonly EventLoop loop;
-    private readonly Lane batches;
-    private readonly Lane pulse;
-    private readonly LeaseExpiry leases;
+    private readonly StoreConnection connection;
+    private readonly ObservedLeases leases;
     private readonly ILogger log;
+    private readonly ServerAnswers answers;
     private readonly LoopTimer timer;
-    private long? answeredAt;
-    private (string Message, long At)? rejection;
     private bool isArmed;
-    private string logged = "";
+    private string lastWarning = "";
 
-    public ServerHealth(EventLoop loop, Lane batches, Lane pulse, LeaseExpiry leases, ILogger log)
+    public ServerHealth(EventLoop loop, StoreConnection connection, ObservedLeases leases, ILogger log)
     {
         this.loop = loop;
-        this.batches = batches;
-        this.pulse = pulse;
+        this.connection = connection;
         this.leases = leases;
         this.log = log;
+        answers = new ServerAnswers(loop.Time);
         timer = loop.CreateTimer(static s => ((ServerHealth)s!).OnTimer(), this);
-        batches.OnAnswer = failure => OnAnswer(failure, batches);
-        pulse.OnAnswer = failure => OnAnswer(failure, pulse);
     }
 
     public QuorumObservers Observers { get; } = new();
 
-    /// <summary>Whether a poll was answered, so that the node knows of a hold.</summary>
+    /// <summary>Whether a poll was answered, without which the node would not know of a recovery pause.</summary>
     public bool HasPolled { get; set; }
 
     public string Problem { get; private set; } = "";
 
-    public static string Hold(int? seconds) =>
+    public static string PauseMessage(int? seconds) =>
         "PostgreSQL has failed over or was restored. No lock is granted until all former owners have stopped"
         + (seconds is null ? "." : $", which takes {seconds} s.")
         + " If they have, run 'paxtor sessions resume'.";
@@ -54,56 +47,62 @@ internal sealed partial class ServerHealth : IDisposable
         Observers.Set(false);
     }
 
-    private void OnAnswer(Failure? failure, Lane lane)
+    /// <summary>Takes the result of a call on either connection.</summary>
+    public void OnCallEnded(bool isConnected, CallFailure? failure)
     {
-        long now = loop.Time.GetTimestamp();
-        if (!lane.IsConnected)
-            lane.Other.Check();
-        else
+        if (isConnected)
         {
-            answeredAt = now;
-            if (failure is not null)
-                rejection = (failure.Message, now);
+            answers.Record(failure);
+            // A running timer rearms itself for the time left, which is cheaper than moving it after each call.
             if (!isArmed)
                 timer.Arm(SilenceLimit);
             isArmed = true;
         }
 
-        Update(now);
+        Update();
     }
 
     private void OnTimer()
     {
-        long now = loop.Time.GetTimestamp();
-        TimeSpan left = SilenceLimit + loop.StallAllowance - loop.Time.GetElapsedTime(answeredAt!.Value, now);
-        isArmed = left > TimeSpan.Zero;
+        TimeSpan left = answers.CheckSilence(SilenceLimit + loop.StallAllowance);
+        isArmed = !answers.IsSilent;
         if (isArmed)
             timer.Arm(left);
-        Update(now);
+        Update();
     }
 
-    private void Update(long now)
+    private void Update()
     {
-        if (rejection is { } last && loop.Time.GetElapsedTime(last.At, now) > RejectionMemory)
-            rejection = null;
-        string? outage = pulse.Outage?.Message
-            ?? (answeredAt is not null && !isArmed ? pulse.Silence : null)
-            ?? (leases.HoldSeconds is { } seconds ? Hold(seconds) : null);
-        Problem = outage ?? rejection?.Message ?? "";
-        string state =
-            Problem.Length == 0 && (pulse.Failure ?? batches.Failure) is { } one
-                ? $"{one.Message} The node uses its other connection meanwhile."
-                : Problem;
-        if (state != logged)
-        {
-            if (state.Length > 0)
-                LogProblem(log, state);
-            else
-                LogRecovered(log);
-            logged = state;
-        }
-
+        string? outage = DescribeOutage();
+        Problem = outage ?? answers.RecentRejection ?? "";
+        LogIfChanged();
         Observers.Set(outage is null && HasPolled);
+    }
+
+    /// <summary>Returns why the server does not count as a quorum, or null.</summary>
+    private string? DescribeOutage()
+    {
+        if (connection.Outage is not null)
+            return connection.Outage.Message;
+        if (answers.IsSilent)
+            return connection.TimeoutMessage;
+        return leases.PauseSeconds is null ? null : PauseMessage(leases.PauseSeconds);
+    }
+
+    private void LogIfChanged()
+    {
+        string warning = Problem;
+        CallFailure? failure = connection.Failure ?? connection.Other.Failure;
+        if (warning.Length == 0 && failure is not null)
+            warning = $"{failure.Message} The node uses its other connection meanwhile.";
+        if (warning == lastWarning)
+            return;
+
+        if (warning.Length > 0)
+            LogProblem(log, warning);
+        else
+            LogRecovered(log);
+        lastWarning = warning;
     }
 
     [LoggerMessage(EventId = 957, Level = LogLevel.Warning, Message = "{Problem}")]

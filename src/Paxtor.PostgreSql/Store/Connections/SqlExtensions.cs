@@ -3,7 +3,7 @@ using Npgsql;
 namespace Paxtor.PostgreSql;
 
 /// <summary>The engine's occasional statements. Their text has only numbers and names that are quoted.</summary>
-internal static class Sql
+internal static class SqlExtensions
 {
     public static NpgsqlCommand Command(
         this NpgsqlConnection connection,

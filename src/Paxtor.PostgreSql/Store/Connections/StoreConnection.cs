@@ -2,20 +2,13 @@ using Microsoft.Extensions.Logging;
 using Npgsql;
 using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
-using Paxtor.Loop;
 
 namespace Paxtor.PostgreSql;
 
 /// <summary>Keeps one connection open, and runs one call at a time on it. On the loop.</summary>
-/// <remarks>
-/// The connection has a thread of its own, so a starved thread pool ends no session. After a time-out, Npgsql waits
-/// without limit for the server to confirm the cancellation. So the thread of a call that does not return is left to
-/// end by itself, and a new one connects.
-/// </remarks>
-internal sealed class Lane : IDisposable
+/// <remarks>A node has two, and each stands in for the other while that is busy or down.</remarks>
+internal sealed class StoreConnection : IDisposable
 {
-    private static readonly Backoff ConnectBackoff = Backoff.FromSeconds(0.04, 1);
-
     /// <summary>Finds a dead connection before a request does, and keeps gateways from dropping an idle one.</summary>
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(30);
 
@@ -23,260 +16,155 @@ internal sealed class Lane : IDisposable
     private readonly EngineSettings settings;
     private readonly Connector connector;
     private readonly ILogger log;
-    private readonly Func<long> known;
-    private readonly LoopTimer timer;
-    private Worker? worker;
-    private Action<Failure?>? onEnded;
-    private bool isConnected;
-    private int failures;
-    private int silences;
+    private readonly ReconnectSchedule reconnects = new();
 
-    /// <param name="loop">The loop.</param>
-    /// <param name="settings">The settings.</param>
-    /// <param name="connector">Makes the connections.</param>
-    /// <param name="log">The log.</param>
-    /// <param name="known">Returns the highest revision that the node has seen.</param>
-    public Lane(EventLoop loop, EngineSettings settings, Connector connector, ILogger log, Func<long> known)
+    /// <summary>Times a call out. Between calls, it starts the next check or connection attempt.</summary>
+    private readonly LoopTimer timer;
+    private ConnectionThread thread;
+
+    /// <summary>The callback of the call in flight; null if there is none.</summary>
+    private Action<CallFailure?>? pendingCallback;
+
+    public StoreConnection(EventLoop loop, EngineSettings settings, Connector connector, ILogger log)
     {
         this.loop = loop;
         this.settings = settings;
         this.connector = connector;
         this.log = log;
-        this.known = known;
-        timer = loop.CreateTimer(static s => ((Lane)s!).OnTimer(), this);
-        worker = new Worker(this);
+        timer = loop.CreateTimer(static s => ((StoreConnection)s!).OnTimer(), this);
+        thread = StartThread();
         timer.Arm(TimeSpan.Zero);
     }
 
-    /// <summary>Called after each call, with its failure or null.</summary>
-    public Action<Failure?>? OnAnswer { get; set; }
+    /// <summary>Returns the highest revision that the node has seen.</summary>
+    public required Func<long> KnownRevision { get; init; }
 
-    /// <summary>Returns an open connection for a lane that has failed to get a new one, or null.</summary>
+    /// <summary>Returns an open connection to use when the server accepts no new one, or null.</summary>
     public required Func<NpgsqlConnection?> TakeSpare { get; init; }
 
-    /// <summary>The node's other lane.</summary>
-    public Lane Other { get; set; } = null!;
+    /// <summary>Called after each call and connection attempt, with its failure or null.</summary>
+    public required Action<StoreConnection, CallFailure?> AfterEachCall { get; init; }
 
-    /// <summary>See <see cref="LeaseExpiry.PaceWith"/>.</summary>
-    public double Pace { get; set; } = 1;
+    /// <summary>The node's other connection.</summary>
+    public StoreConnection Other { get; set; } = null!;
 
-    /// <summary>The lane that can take a call now, preferably this one, or null.</summary>
-    public Lane? Free =>
-        IsIdle ? this
-        : Other.IsIdle ? Other
-        : null;
+    /// <summary>See <see cref="ObservedLeases.IntervalScale"/>.</summary>
+    public double IntervalScale { get; set; } = 1;
 
-    /// <summary>Why the node has no connection; null if either lane has one.</summary>
-    public Failure? Outage => isConnected || Other.isConnected ? null : Failure ?? Other.Failure;
+    public bool IsConnected { get; private set; }
 
-    /// <summary>Why there is no connection; null if there is one, and before the first attempt has ended.</summary>
-    public Failure? Failure { get; private set; }
+    /// <summary>Why it is not connected; null if it is, and during the first attempt.</summary>
+    public CallFailure? Failure { get; private set; }
 
-    public bool IsConnected => isConnected;
+    /// <summary>Why the node has no connection at all; null if it has one.</summary>
+    public CallFailure? Outage => IsConnected || Other.IsConnected ? null : Failure ?? Other.Failure;
 
-    /// <summary>The server of the last connection.</summary>
+    /// <summary>The server that it was last connected to.</summary>
     public string? Endpoint { get; private set; }
 
-    public string Silence => $"PostgreSQL at {settings.Server} has not answered in time.";
+    public string TimeoutMessage => $"PostgreSQL at {settings.Server} has not answered in time.";
 
-    private bool IsIdle => isConnected && onEnded is null;
+    private bool IsIdle => IsConnected && pendingCallback is null;
 
-    /// <summary>Runs a call on the thread of the connection, with the known revision. The lane must be idle.</summary>
-    public void Send(Action<Link, long> call, Action<Failure?> ended, NpgsqlConnection? spare = null)
+    /// <summary>Returns the connection that can take a call now, preferably this one; null if neither can.</summary>
+    public StoreConnection? FindIdle()
     {
-        onEnded = ended;
-        // A server that is slow to connect gets twice the time with each attempt.
-        long seconds = (settings.CommandSeconds + 2L) << silences;
-        timer.Arm(TimeSpan.FromSeconds(isConnected ? seconds : seconds + connector.PoolSeconds));
-        worker!.Start(call, known(), spare);
+        if (IsIdle)
+            return this;
+        return Other.IsIdle ? Other : null;
     }
 
-    /// <summary>Checks an idle connection, because another one has failed.</summary>
+    public RequestQueue<T> CreateQueue<T>()
+        where T : Request => new(loop, settings.RequestTimeout, TimeoutMessage, () => Outage);
+
+    /// <summary>Runs a call on the connection's thread, and then its callback on the loop. It must be idle.</summary>
+    public void Send(RoutineCall call, Action<CallFailure?> onEnded) => Start(call, onEnded, spare: null);
+
+    /// <summary>Finds out whether an idle connection still works. A busy one finds out from its call.</summary>
     public void Check()
     {
         if (IsIdle)
-            Send(static (link, revision) => link.Check(revision), Ignore);
+            Send(static (routines, known) => routines.CheckHistory(known), NoCallback);
     }
 
     public void Dispose()
     {
         timer.Dispose();
-        worker?.End();
-        worker = null;
+        thread.Abandon();
         SetConnected(false);
     }
 
-    private static void Ignore(Failure? failure) { }
+    /// <summary>For the connection's own calls, whose failures <see cref="AfterEachCall"/> reports.</summary>
+    private static void NoCallback(CallFailure? failure) { }
 
-    private void SetConnected(bool connected)
+    private ConnectionThread StartThread() => new(loop, settings, connector, log, OnCallEnded);
+
+    private void Start(RoutineCall call, Action<CallFailure?> onEnded, NpgsqlConnection? spare)
     {
-        if (connected != isConnected)
-            EngineMetrics.Connections.Add(connected ? 1 : -1);
-        isConnected = connected;
-        silences = connected ? 0 : silences;
+        pendingCallback = onEnded;
+        // Longer than Npgsql's own timeout, so this one only catches a call that hangs.
+        long seconds = settings.CommandSeconds + 2L;
+        if (!IsConnected)
+            seconds = (seconds * reconnects.TimeoutFactor) + connector.PoolSeconds;
+        timer.Arm(TimeSpan.FromSeconds(seconds));
+        thread.Start(call, KnownRevision(), spare);
     }
 
     private void OnTimer()
     {
-        if (onEnded is not null)
-        {
-            silences = isConnected ? 0 : Math.Min(silences + 1, 3);
-            worker!.End();
-            worker = new Worker(this);
-            Ended(new Failure(Silence, FailureKind.Unknown), null);
-        }
-        else if (isConnected)
+        if (pendingCallback is not null)
+            AbandonCall();
+        else if (IsConnected)
             Check();
-        else if (failures > 1 && TakeSpare() is { } spare)
-            Send(static (link, revision) => link.Adopt(revision), Ignore, spare);
         else
-            Send(static (link, revision) => link.Open(revision), Ignore);
+            Connect();
     }
 
-    private void Ended(Failure? failure, string? endpoint)
+    private void Connect()
     {
-        Action<Failure?> ended = onEnded!;
-        onEnded = null;
-        bool wasConnected = isConnected;
-        SetConnected(endpoint is not null);
+        NpgsqlConnection? spare = reconnects.KeepsFailing ? TakeSpare() : null;
+        if (spare is null)
+            Send(static (routines, known) => routines.Open(known), NoCallback);
+        else
+            Start(static (routines, known) => routines.OpenSpare(known), NoCallback, spare);
+    }
+
+    /// <remarks>
+    /// After a timeout, Npgsql waits without limit for the server to confirm the cancellation. So the blocked thread
+    /// is left to exit by itself, and a new one connects.
+    /// </remarks>
+    private void AbandonCall()
+    {
+        if (!IsConnected)
+            reconnects.OnConnectTimedOut();
+        thread.Abandon();
+        thread = StartThread();
+        OnCallEnded(new CallFailure(TimeoutMessage, FailureKind.Unknown), connectedTo: null);
+    }
+
+    private void OnCallEnded(CallFailure? failure, string? connectedTo)
+    {
+        Action<CallFailure?> callback = pendingCallback!;
+        pendingCallback = null;
+
+        bool wasConnected = IsConnected;
+        SetConnected(connectedTo is not null);
+        Endpoint = connectedTo ?? Endpoint;
+        Failure = IsConnected ? null : failure;
         if (failure is not null)
             EngineMetrics.Failures.Add(1);
-        Endpoint = endpoint ?? Endpoint;
-        Failure = isConnected ? null : failure;
-        // A server may accept connections, and fail every call.
-        if (wasConnected && (isConnected || failure?.Kind == FailureKind.Rejected))
-            failures = 0;
-        else if (!isConnected)
-            failures = Math.Min(failures + 1, 10);
-        // At once, then after 40 ms, 80 ms and so on.
-        TimeSpan pause = failures > 1 ? ConnectBackoff.Delay(failures - 2) : TimeSpan.Zero;
-        timer.Arm(isConnected ? CheckInterval : Backoff.Jitter(pause * Pace, loop.Random));
-        ended(failure);
-        OnAnswer?.Invoke(failure);
+
+        reconnects.OnCallEnded(wasConnected, IsConnected, failure?.Kind);
+        timer.Arm(IsConnected ? CheckInterval : Backoff.Jitter(reconnects.Delay * IntervalScale, loop.Random));
+
+        callback(failure);
+        AfterEachCall(this, failure);
     }
 
-    /// <summary>The thread and its connection.</summary>
-#pragma warning disable CA1001 // The thread disposes what it owns.
-    private sealed class Worker : LoopItem
-#pragma warning restore CA1001
+    private void SetConnected(bool isConnected)
     {
-        private readonly Lane lane;
-
-        /// <summary>A semaphore would spin, and take the processor from the next caller.</summary>
-        private readonly AutoResetEvent signal = new(initialState: false);
-        private Action<Link, long>? call;
-        private long known;
-        private NpgsqlConnection? spare;
-        private volatile bool ends;
-        private Link? link;
-        private ServerContact contact = null!;
-        private string? endpoint;
-        private Failure? failure;
-
-        public Worker(Lane lane)
-        {
-            this.lane = lane;
-            new Thread(Work) { IsBackground = true, Name = "Paxtor PostgreSQL" }.UnsafeStart();
-        }
-
-        public void Start(Action<Link, long> next, long revision, NpgsqlConnection? connection)
-        {
-            (call, known, spare) = (next, revision, connection);
-            signal.Set();
-        }
-
-        public void End()
-        {
-            ends = true;
-            signal.Set();
-        }
-
-        public override void Run()
-        {
-            if (lane.worker == this)
-                lane.Ended(failure, endpoint);
-        }
-
-        private void Work()
-        {
-            for (signal.WaitOne(); !ends; signal.WaitOne())
-            {
-                failure = Try(Call);
-                lane.loop.PostInline(this);
-            }
-
-            Try(Close);
-        }
-
-        private void Call()
-        {
-            if (link is null)
-            {
-                NpgsqlConnection connection = spare ?? lane.connector.Open();
-                contact = lane.connector.ContactOf(connection);
-                link = new Link(lane.settings, connection, lane.log);
-            }
-
-            long begun = lane.loop.Time.GetTimestamp();
-            while (true)
-            {
-                try
-                {
-                    contact.BeginWait();
-                    call!(link, known);
-                    contact.EndWait();
-                    endpoint ??= link.Endpoint;
-                    return;
-                }
-                catch (PostgresException e)
-                {
-                    contact.EndWait();
-                    // The stored routines fix the lock timeout, so only a repetition lengthens it.
-                    bool repeats =
-                        e is { SqlState: PostgresErrorCodes.LockNotAvailable, InvariantSeverity: "ERROR" }
-                        && !ends
-                        && lane.loop.Time.GetElapsedTime(begun) < lane.loop.StallAllowance;
-                    if (!repeats)
-                        throw;
-                }
-            }
-        }
-
-        private void Close()
-        {
-            Link? closed = link;
-            (link, endpoint) = (null, null);
-            closed?.Dispose();
-            spare?.Dispose();
-        }
-
-        private Failure? Try(Action action)
-        {
-            try
-            {
-                action();
-                return null;
-            }
-#pragma warning disable CA1031 // Password providers and certificate callbacks of the application run here too.
-            catch (Exception e)
-#pragma warning restore CA1031
-            {
-                Failure failed = Failure.Of(e, lane.settings);
-                if (link is not null && (failed.ClosesConnection || link.IsClosed || endpoint is null))
-                {
-                    // The server may no longer be the primary.
-                    if (
-                        e is PostgresException
-                        {
-                            SqlState: PostgresErrorCodes.ReadOnlySqlTransaction or Failure.MustOpen
-                        }
-                    )
-                        Try(link.Spoil);
-                    Try(Close);
-                }
-
-                return failed;
-            }
-        }
+        if (isConnected != IsConnected)
+            EngineMetrics.Connections.Add(isConnected ? 1 : -1);
+        IsConnected = isConnected;
     }
 }

@@ -6,9 +6,12 @@ using Paxtor.Coordination;
 
 namespace Paxtor.PostgreSql;
 
-/// <summary>One connection, and the calls of the routines in <c>schema.sql</c>. It blocks its thread.</summary>
-/// <remarks>Each command is one statement, since Npgsql sends further ones from the thread pool.</remarks>
-internal sealed class Link : IDisposable
+/// <summary>Calls the routines of <c>schema.sql</c> on one connection, which it owns. Every call blocks.</summary>
+/// <remarks>
+/// The parameter <c>known</c> is the highest revision that the node has seen; a server that lacks it fails the call.
+/// Each command is one statement, since Npgsql sends further ones from the thread pool.
+/// </remarks>
+internal sealed class StoreRoutines : IDisposable
 {
     private const int OldestServer = 14;
 
@@ -16,14 +19,16 @@ internal sealed class Link : IDisposable
     private readonly ILogger log;
     private readonly NpgsqlConnection connection;
     private readonly string schema;
-    private readonly bool prepares;
+    private readonly bool hasOwnBackend;
     private NpgsqlCommand? commit;
     private NpgsqlCommand? readFiles;
     private NpgsqlCommand? renew;
     private NpgsqlCommand? poll;
-    private string? files;
 
-    public Link(EngineSettings settings, NpgsqlConnection connection, ILogger log)
+    /// <summary>The latest result of <see cref="TableFilesSql"/>.</summary>
+    private string? tableFiles;
+
+    public StoreRoutines(EngineSettings settings, NpgsqlConnection connection, ILogger log)
     {
         this.settings = settings;
         this.log = log;
@@ -35,8 +40,8 @@ internal sealed class Link : IDisposable
                 throw new NotSupportedException(
                     $"The server has version {connection.PostgreSqlVersion}; Paxtor needs {OldestServer} or later."
                 );
-            // Only with a backend of its own. A pooler makes up the process id.
-            prepares = Run("SELECT pg_backend_pid()") is int backend && backend == connection.ProcessID;
+            // A pooler makes up the process id. Prepared statements and session settings do not survive one.
+            hasOwnBackend = Run("SELECT pg_backend_pid()") is int backend && backend == connection.ProcessID;
         }
         catch
         {
@@ -54,17 +59,39 @@ internal sealed class Link : IDisposable
     private bool IsBorrowed => new NpgsqlConnectionStringBuilder(connection.ConnectionString).Pooling;
 
     /// <summary>Identifies the files of the keys and changes. A rewritten head fails the call by itself.</summary>
-    private string Files =>
+    /// <remarks>
+    /// A snapshot misses rows of a table that pg_repack or ALTER TABLE rewrites meanwhile, so a read is repeated until
+    /// it finds the same files as the one before.
+    /// </remarks>
+    private string TableFilesSql =>
         $"pg_relation_filenode('{schema}.paxtor_kv') || ' ' || pg_relation_filenode('{schema}.paxtor_changes')";
 
-    /// <summary>See <see cref="Opening"/>.</summary>
+    /// <summary>Makes a new connection usable, with a <see cref="HistoryCheck"/>.</summary>
     public void Open(long known)
     {
-        new Opening(connection, settings, log).Run(known);
-        if (prepares && !IsBorrowed)
+        new HistoryCheck(connection, settings, log).Run(known);
+        if (hasOwnBackend && !IsBorrowed)
             Run($"SELECT {schema}.paxtor_configure(false)");
     }
 
+    /// <summary>Runs a batch and stores its results in it. All that it wrote or read is then durable.</summary>
+    /// <remarks>
+    /// <para>No node may see a revision that a crash could take back, or a lock would be granted twice. Flushing the
+    /// WAL under the cluster's lock ensures that, and <c>paxtor_commit</c> does so for changes of leases and for a sole
+    /// writer that notifies nobody. Other batches release the lock first, so that nodes share flushes:</para>
+    /// <list type="number">
+    /// <item>The writer commits asynchronously, with a row in <c>paxtor_changes</c> that marks its revision as pending.
+    /// The revision is now visible in SQL, but not durable.</item>
+    /// <item>It deletes that row in a synchronous commit, and only then answers. The WAL is flushed in order, so this
+    /// makes the first commit and all earlier revisions durable, also on synchronous standbys.</item>
+    /// <item>A read or <see cref="Poll"/> that finds a new revision tries to lock its pending row
+    /// (<c>paxtor_holds</c>, target -1), and so waits for step 2. If the writer has died, taking the lock is a write,
+    /// so the reader's own commit flushes the WAL.</item>
+    /// <item><see cref="Execute"/> returns nothing until the server has confirmed that final commit.</item>
+    /// </list>
+    /// <para>Notifications leave in step 1, which is why a <see cref="ChangeHint"/> only ever triggers a poll.
+    /// <c>paxtor_configure</c> overrides a <c>synchronous_commit</c> of <c>off</c> or <c>local</c>.</para>
+    /// </remarks>
     public void Commit(Batch batch, long known)
     {
         commit ??= Command(
@@ -90,15 +117,19 @@ internal sealed class Link : IDisposable
         Set(commit, 10, batch.Stops);
         Set(commit, 11, batch.Values);
 
-        do
+        while (true)
         {
-            (batch.Numbers, batch.Found) = Run(commit, known, static row =>
+            (batch.Numbers, batch.Found) = Execute(commit, known, static row =>
                 (row.GetFieldValue<long[]>(0), row.GetFieldValue<byte[]?[]>(1))
             );
-        } while (
-            batch.MayMissRows
-            && IsOvertaken(Run(readFiles ??= Command($"SELECT {Files}, $1, $2"), known, static row => row.GetString(0)))
-        );
+            if (!batch.MayMissRows)
+                return;
+            readFiles ??= Command($"SELECT {TableFilesSql}, $1, $2");
+            string files = Execute(readFiles, known, static row => row.GetString(0));
+            if (files == tableFiles)
+                return;
+            tableFiles = files;
+        }
     }
 
     /// <summary>Returns the TTL in seconds, or 0 if the lease has ended.</summary>
@@ -106,51 +137,46 @@ internal sealed class Link : IDisposable
     {
         renew ??= Command($"CALL {schema}.paxtor_renew($1, $2, $3, NULL)", new NpgsqlParameter<long>());
         Set(renew, 2, lease.Value);
-        return Run(renew, known, static row => row.IsDBNull(0) ? 0 : row.GetInt32(0));
+        return Execute(renew, known, static row => row.IsDBNull(0) ? 0 : row.GetInt32(0));
     }
 
-    public PollResult Poll(long first, Topics topics, bool withLeases, long known)
+    /// <summary>Reads the changes from a revision on. They are durable: see <see cref="Commit"/>.</summary>
+    public PollResult Poll(long first, KeyGroups groups, bool withLeases, long known)
     {
         poll ??= Command(
-            $"SELECT *, {Files} FROM {schema}.paxtor_poll($1, $2, $3, $4, $5)",
+            $"SELECT *, {TableFilesSql} FROM {schema}.paxtor_poll($1, $2, $3, $4, $5)",
             new NpgsqlParameter<long>(),
             new NpgsqlParameter<int>(),
             new NpgsqlParameter<bool>()
         );
         Set(poll, 2, first);
-        Set(poll, 3, (int)topics);
+        Set(poll, 3, (int)groups);
         Set(poll, 4, withLeases);
-        (PollResult result, string found) = Run(poll, known, static row =>
+        while (true)
         {
-            List<KeyValue> changes = [];
-            for (; !row.IsDBNull(0); row.Read())
-            {
-                foreach (byte[] events in row.GetFieldValue<byte[][]>(0))
-                    Items.Read(events, changes);
-            }
-
-            byte[]? leases = row.IsDBNull(4) ? null : row.GetFieldValue<byte[]>(4);
-            PollResult read = new(changes, row.GetInt64(1), row.GetInt64(2), row.GetInt64(3), leases);
-            return (read, row.GetString(5));
-        });
-        return IsOvertaken(found) ? Poll(first, topics, withLeases, known) : result;
+            (PollResult result, string files) = Execute(poll, known, ReadPoll);
+            if (files == tableFiles)
+                return result;
+            tableFiles = files;
+        }
     }
 
-    public List<Silence> Exchange(Silence[] seen) => SilenceNotes.Exchange(connection, settings, seen);
+    public List<LeaseAge> ExchangeLeaseAges(LeaseAge[] ages) => SharedLeaseAges.Exchange(connection, settings, ages);
 
     /// <summary>Fails unless the server has the known history.</summary>
-    public void Check(long known) => Poll(long.MaxValue, Topics.None, withLeases: false, known);
+    public void CheckHistory(long known) => Poll(long.MaxValue, KeyGroups.None, withLeases: false, known);
 
-    /// <summary>Takes over the connection of the <see cref="Listener"/>, which may lead to a former primary.</summary>
-    public void Adopt(long known)
+    /// <summary>Takes over the connection of the <see cref="NotificationListener"/>.</summary>
+    public void OpenSpare(long known)
     {
         Run("UNLISTEN *");
-        Check(known);
+        // The connection is old and may lead to a former primary, on which Open must not run.
+        CheckHistory(known);
         Open(known);
     }
 
     /// <summary>Breaks a borrowed connection, and then throws. Its pool would otherwise hand it out again.</summary>
-    public void Spoil()
+    public void TerminateIfBorrowed()
     {
         if (IsBorrowed)
             Run("SELECT set_config('role', 'none', true), pg_terminate_backend(pg_backend_pid())");
@@ -165,6 +191,27 @@ internal sealed class Link : IDisposable
         connection.Dispose();
     }
 
+    /// <summary>Reads the rows with events, and then the last row, which has the other columns.</summary>
+    private static (PollResult Result, string TableFiles) ReadPoll(NpgsqlDataReader row)
+    {
+        List<KeyValue> changes = [];
+        while (!row.IsDBNull(0))
+        {
+            foreach (byte[] events in row.GetFieldValue<byte[][]>(0))
+                KeyValueReader.Read(events, changes);
+            row.Read();
+        }
+
+        PollResult result = new(
+            changes,
+            Reached: row.GetInt64(1),
+            Revision: row.GetInt64(2),
+            Compacted: row.GetInt64(3),
+            Leases: row.IsDBNull(4) ? null : row.GetFieldValue<byte[]>(4)
+        );
+        return (result, row.GetString(5));
+    }
+
     private static NpgsqlParameter<List<T>> ArrayOf<T>(NpgsqlDbType element) =>
         new() { NpgsqlDbType = NpgsqlDbType.Array | element };
 
@@ -177,20 +224,15 @@ internal sealed class Link : IDisposable
         NpgsqlCommand command = connection.Command(settings.CommandSeconds, sql, settings.ClusterId);
         command.Parameters.Add(new NpgsqlParameter<long>());
         command.Parameters.AddRange(more);
-        if (prepares)
+        if (hasOwnBackend)
             command.Prepare();
         return command;
     }
 
     private object? Run(string sql) => connection.Run(settings.CommandSeconds, sql);
 
-    /// <remarks>
-    /// A snapshot misses rows of a table that pg_repack or ALTER TABLE rewrites meanwhile, so a read is repeated until
-    /// it finds the same files as the one before.
-    /// </remarks>
-    private bool IsOvertaken(string found) => Interlocked.Exchange(ref files, found) != found;
-
-    private T Run<T>(NpgsqlCommand command, long known, Func<NpgsqlDataReader, T> parse)
+    /// <summary>Runs a command, and returns its result once its transaction is durably committed.</summary>
+    private T Execute<T>(NpgsqlCommand command, long known, Func<NpgsqlDataReader, T> parse)
     {
         Set(command, 1, known);
         using Activity? untraced = NewerNpgsql.SuppressTracing();
@@ -204,15 +246,8 @@ internal sealed class Link : IDisposable
             row.NextResult();
         }
 
+        // PostgreSQL reports success even if its wait for a synchronous standby was cancelled.
         replicas.ThrowIfCancelled();
         return result;
     }
 }
-
-/// <summary>The answer of <c>paxtor_poll</c>.</summary>
-/// <param name="Changes">The changes up to <paramref name="Reached"/>, in order.</param>
-/// <param name="Reached">The revision up to which no change is missing.</param>
-/// <param name="Revision">The revision of the store.</param>
-/// <param name="Compacted">The last revision whose changes are no longer kept.</param>
-/// <param name="Leases">The leases, if they were asked for.</param>
-internal sealed record PollResult(List<KeyValue> Changes, long Reached, long Revision, long Compacted, byte[]? Leases);

@@ -2,20 +2,21 @@ using Npgsql;
 
 namespace Paxtor.PostgreSql;
 
-/// <summary>A lease has been at a renewal for at least this long, by the monotonic clocks of its observers.</summary>
-internal readonly record struct Silence(long Lease, long Renewal, long Milliseconds);
+/// <summary>A lease has not been renewed for at least this long, by the monotonic clocks of its observers.</summary>
+internal readonly record struct LeaseAge(long Lease, long Renewal, long Milliseconds);
 
 /// <summary>
 /// Passes on how long leases have been seen unrenewed, so that they expire even if no process lives for a whole TTL.
 /// </summary>
 /// <remarks>
-/// A note is true when it is written, and so whenever it is read. A reader counts on from the answer, so times that
-/// overlap are never added. The notes are stored like that of <c>origin.sql</c>.
+/// An age is a lower bound when it is written, and so whenever it is read. A reader continues counting from the answer,
+/// so overlapping observations are never added up. The rows are in <c>paxtor_kv</c>, under the complement of the
+/// cluster's id, where no routine looks.
 /// </remarks>
-internal static class SilenceNotes
+internal static class SharedLeaseAges
 {
-    /// <summary>Replaces the notes by this node's, and returns the longer of each two.</summary>
-    public static List<Silence> Exchange(NpgsqlConnection connection, EngineSettings settings, Silence[] seen)
+    /// <summary>Stores the greater of this node's and the stored age of each lease, and returns it.</summary>
+    public static List<LeaseAge> Exchange(NpgsqlConnection connection, EngineSettings settings, LeaseAge[] seen)
     {
         string schema = Statements.Quote(settings.Schema);
         using NpgsqlCommand command = connection.Command(
@@ -36,10 +37,10 @@ internal static class SilenceNotes
             Array.ConvertAll(seen, static s => s.Renewal),
             Array.ConvertAll(seen, static s => s.Milliseconds)
         );
-        List<Silence> notes = [];
+        List<LeaseAge> ages = [];
         using NpgsqlDataReader rows = command.ExecuteReader();
         while (rows.Read())
-            notes.Add(new Silence(rows.GetInt64(0), rows.GetInt64(1), rows.GetInt64(2)));
-        return notes;
+            ages.Add(new LeaseAge(rows.GetInt64(0), rows.GetInt64(1), rows.GetInt64(2)));
+        return ages;
     }
 }

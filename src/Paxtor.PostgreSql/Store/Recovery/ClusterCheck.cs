@@ -10,11 +10,11 @@ internal static class ClusterCheck
     /// <summary>Calls <see cref="EngineSettings.OnAbsent"/>, if it is set and the cluster does not exist.</summary>
     public static void Run(NpgsqlConnection connection, EngineSettings settings)
     {
-        if (settings.OnAbsent is not { } onAbsent)
+        if (settings.OnAbsent is null)
             return;
         List<string> names = ReadNames(connection, settings);
         if (!names.Contains(settings.Cluster))
-            onAbsent(names);
+            settings.OnAbsent(names);
     }
 
     public static List<string> ReadNames(NpgsqlConnection connection, EngineSettings settings)
@@ -33,15 +33,9 @@ internal static class ClusterCheck
                 names.Add(rows.GetString(0));
             return names;
         }
-        catch (PostgresException e) when (Failure.IsMissingSchema(e))
+        catch (PostgresException e) when (CallFailure.IsMissingSchema(e))
         {
             return [];
         }
     }
 }
-
-/// <summary>What the connections of a store have found out. A command decides by it whether to wait.</summary>
-/// <param name="IsOpen">Whether the server has answered a poll. It may still hold back sessions.</param>
-/// <param name="Failure">Why there is no connection; null if there is one, and during the first attempt.</param>
-/// <param name="Overdue">The number of leases that look overdue by the server's clock.</param>
-internal readonly record struct StoreCondition(bool IsOpen, Failure? Failure, int Overdue);

@@ -3,11 +3,11 @@ using Paxtor.Coordination;
 namespace Paxtor.PostgreSql;
 
 /// <summary>
-/// The kinds of watched keys. A node reads only the changes of the kinds that it watches, so the locks and actors of a
-/// busy node cost the others nothing. The numbers are stored.
+/// The groups of watched keys. A node reads only the changes of the groups that it watches, so the locks and actors of
+/// a busy node cost the others nothing. The numbers are stored; <c>schema.sql</c> calls them <c>topics</c>.
 /// </summary>
 [Flags]
-internal enum Topics
+internal enum KeyGroups
 {
     None = 0,
 
@@ -23,25 +23,33 @@ internal enum Topics
     All = Locks | Claims | Others,
 }
 
-/// <summary>Finds the <see cref="Topics"/> of keys.</summary>
-internal static class TopicsOf
+/// <summary>Finds the <see cref="KeyGroups"/> of keys.</summary>
+internal static class KeyGrouping
 {
     private static readonly KeyRange Locks = KeyRange.Prefix(WellKnownKeys.Locks);
     private static readonly KeyRange Claims = KeyRange.Prefix(StoreKey.FromText("paxtor/names/t/"));
 
-    public static Topics Key(StoreKey key) =>
-        Locks.Contains(key.Span) && key.Length > Locks.Start.Length + 16 ? Topics.Locks
-        : Claims.Contains(key.Span) ? Topics.Claims
-        : WellKnownKeys.IsUnwatched(key.Span) ? Topics.None
-        : Topics.Others;
+    public static KeyGroups OfKey(StoreKey key)
+    {
+        if (Locks.Contains(key.Span) && key.Length > Locks.Start.Length + LockRun.SuffixBytes)
+            return KeyGroups.Locks;
+        if (Claims.Contains(key.Span))
+            return KeyGroups.Claims;
+        return WellKnownKeys.IsUnwatched(key.Span) ? KeyGroups.None : KeyGroups.Others;
+    }
 
-    /// <summary>Any range may hold <see cref="Topics.Others"/>, if only a malformed queue entry.</summary>
-    public static Topics Range(KeyRange range) =>
-        range.IsSingle
-            ? Key(range.Start)
-            : Topics.Others
-                | (Overlaps(range, Locks) ? Topics.Locks : Topics.None)
-                | (Overlaps(range, Claims) ? Topics.Claims : Topics.None);
+    public static KeyGroups OfRange(KeyRange range)
+    {
+        if (range.IsSingle)
+            return OfKey(range.Start);
+        // Even a range of locks may hold other keys: those that are too short to be queue entries.
+        KeyGroups groups = KeyGroups.Others;
+        if (Overlaps(range, Locks))
+            groups |= KeyGroups.Locks;
+        if (Overlaps(range, Claims))
+            groups |= KeyGroups.Claims;
+        return groups;
+    }
 
     private static bool Overlaps(KeyRange range, KeyRange part) =>
         range.Start < part.End && (range.IsUnbounded || range.End > part.Start);

@@ -10,16 +10,10 @@ namespace Paxtor.PostgreSql;
 /// The third connection, for what a node can do without: it receives notifications, and vacuums. On the thread pool.
 /// </summary>
 /// <remarks>
-/// Autovacuum comes once a minute at most, by when a busy cluster has left a million dead rows. Through a pooler,
-/// <c>LISTEN</c> would stay on a connection that others use, so the node then connects only to vacuum.
+/// Through a pooler, <c>LISTEN</c> would stay on a connection that others use, so the node then connects only to
+/// vacuum. <paramref name="onListening"/> is told whether notifications arrive from now on.
 /// </remarks>
-/// <param name="settings">The settings.</param>
-/// <param name="connector">Makes the connection.</param>
-/// <param name="time">The clock.</param>
-/// <param name="log">The log.</param>
-/// <param name="onListening">Called with whether notifications arrive from now on.</param>
-/// <param name="onHint">Called for each notification.</param>
-internal sealed partial class Listener(
+internal sealed partial class NotificationListener(
     EngineSettings settings,
     Connector connector,
     TimeProvider time,
@@ -30,56 +24,69 @@ internal sealed partial class Listener(
 {
     private const int VacuumSeconds = 600;
 
-    /// <summary>Vacuuming takes at most this part of the time, however large the tables are.</summary>
-    private const int VacuumShare = 20;
-
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(2);
 
-    private readonly SemaphoreSlim vacuums = new(0);
-    private (long At, TimeSpan Pause) vacuumed;
+    private readonly SemaphoreSlim vacuumRequests = new(0);
+    private readonly VacuumSchedule vacuumSchedule = new(time);
     private bool isPooled;
+
+    /// <summary>Null while the listener is stopped.</summary>
     private CancellationTokenSource? stopping;
+
+    /// <summary>The latest run. After a stop, its result is the spare connection, if that is still open.</summary>
     private Task<NpgsqlConnection?>? run;
 
-    /// <summary>
-    /// Stops and keeps the connection as a spare, or starts with a new one, since the primary may have changed. On the
-    /// loop.
-    /// </summary>
-    public void SetRunning(bool runs)
+    /// <summary>Starts, unless it is running. On the loop.</summary>
+    public void Start()
     {
-        if (runs == stopping is not null)
+        if (stopping is not null)
             return;
-        _ = stopping?.CancelAsync();
-        stopping = runs ? new CancellationTokenSource() : null;
-        if (stopping?.Token is not { } stop)
-        {
-            onListening(false);
-            return;
-        }
-
+        stopping = new CancellationTokenSource();
+        // The spare is not reused, since the primary may have changed.
         Connector.Abandon(run, mayBlock: false);
-        using (ExecutionContext.SuppressFlow())
-            run = Task.Run(() => RunAsync(stop), CancellationToken.None);
+        StartRun(stopping.Token);
+    }
+
+    /// <summary>Stops, and keeps the connection as a spare. On the loop.</summary>
+    public void Stop()
+    {
+        if (stopping is null)
+            return;
+        _ = stopping.CancelAsync();
+        stopping = null;
+        onListening(false);
     }
 
     /// <summary>Returns the connection of a listener that has stopped, once. On the loop.</summary>
+    public NpgsqlConnection? TakeSpare()
+    {
+        Task<NpgsqlConnection?>? stopped = run;
+        if (stopped is null || !stopped.IsCompleted)
+            return null;
+        run = null;
 #pragma warning disable VSTHRD002 // The task is complete.
-    public NpgsqlConnection? TakeSpare() =>
-        run is { IsCompleted: true } ? Interlocked.Exchange(ref run, null).Result : null;
+        return stopped.Result;
 #pragma warning restore VSTHRD002
+    }
 
     /// <summary>Asks for a vacuum. Thread-safe.</summary>
-    public void Vacuum()
+    public void RequestVacuum()
     {
-        if (vacuums.CurrentCount == 0)
-            vacuums.Release();
+        if (vacuumRequests.CurrentCount == 0)
+            vacuumRequests.Release();
     }
 
     public void Dispose()
     {
         _ = stopping?.CancelAsync();
         Connector.Abandon(run, mayBlock: false);
+    }
+
+    private void StartRun(CancellationToken stop)
+    {
+        using (ExecutionContext.SuppressFlow())
+            run = Task.Run(() => RunAsync(stop), CancellationToken.None);
     }
 
     private async Task<NpgsqlConnection?> RunAsync(CancellationToken stop)
@@ -90,7 +97,7 @@ internal sealed partial class Listener(
             try
             {
                 if (isPooled)
-                    await vacuums.WaitAsync(stop).ConfigureAwait(false);
+                    await vacuumRequests.WaitAsync(stop).ConfigureAwait(false);
                 connection = await Connector.OnThreadAsync(connector.Open).ConfigureAwait(false);
                 await ServeAsync(connection, stop).ConfigureAwait(false);
                 await connection.DisposeAsync().ConfigureAwait(false);
@@ -101,7 +108,8 @@ internal sealed partial class Listener(
             {
                 if (stop.IsCancellationRequested && connection?.State == ConnectionState.Open)
                     return connection;
-                await (connection?.DisposeAsync() ?? default).ConfigureAwait(false);
+                if (connection is not null)
+                    await connection.DisposeAsync().ConfigureAwait(false);
                 if (stop.IsCancellationRequested)
                     break;
                 LogFailed(log, e.Message);
@@ -121,7 +129,9 @@ internal sealed partial class Listener(
             return;
         }
 
-        if (!await IsDirectAsync(connection, stop).ConfigureAwait(false))
+        // A pooler makes up the process id.
+        int? backend = await ReadBackendIdAsync(connection, stop).ConfigureAwait(false);
+        if (backend != connection.ProcessID)
         {
             isPooled = true;
             LogPooled(log, settings.Server);
@@ -129,61 +139,62 @@ internal sealed partial class Listener(
         }
 
         connection.Notification += (_, e) => onHint(ChangeHint.Parse(e.Payload));
-        await RunAsync(connection, $"LISTEN paxtor_{settings.ClusterId:x}", stop).ConfigureAwait(false);
+        await ExecuteAsync(connection, $"LISTEN paxtor_{settings.ClusterId:x}", stop).ConfigureAwait(false);
         onListening(true);
         while (true)
         {
-            if (await ListenAsync(connection, stop).ConfigureAwait(false))
+            bool isVacuumRequested = await ListenAsync(connection, stop).ConfigureAwait(false);
+            // Either statement also detects a dead connection, which listening alone never would.
+            if (isVacuumRequested)
                 await VacuumAsync(connection, stop).ConfigureAwait(false);
             else
-                await IsDirectAsync(connection, stop).ConfigureAwait(false);
+                await ReadBackendIdAsync(connection, stop).ConfigureAwait(false);
         }
     }
 
     /// <summary>Receives notifications until a vacuum is asked for (true), or the connection must be checked.</summary>
     private async Task<bool> ListenAsync(NpgsqlConnection connection, CancellationToken stop)
     {
-        using CancellationTokenSource over = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        Task<bool> asked = vacuums.WaitAsync(CheckInterval, over.Token);
-        Task receiving = ReceiveAsync(connection, over.Token);
-        await Task.WhenAny(asked, receiving).ConfigureAwait(false);
-        await over.CancelAsync().ConfigureAwait(false);
+        using CancellationTokenSource stopReceiving = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        Task<bool> vacuumRequest = vacuumRequests.WaitAsync(CheckInterval, stopReceiving.Token);
+        Task receiving = ReceiveAsync(connection, stopReceiving.Token);
+        await Task.WhenAny(vacuumRequest, receiving).ConfigureAwait(false);
+        await stopReceiving.CancelAsync().ConfigureAwait(false);
         await receiving.ConfigureAwait(false);
-        return await asked.ConfigureAwait(false);
+        return await vacuumRequest.ConfigureAwait(false);
     }
 
-    private static async Task ReceiveAsync(NpgsqlConnection connection, CancellationToken over)
+    private static async Task ReceiveAsync(NpgsqlConnection connection, CancellationToken stopReceiving)
     {
         try
         {
             // Npgsql can miss a cancellation that comes just as the wait begins. Only the timeout ends that wait.
             while (true)
-                await connection.WaitAsync(CheckInterval * 2, over).ConfigureAwait(false);
+                await connection.WaitAsync(CheckInterval * 2, stopReceiving).ConfigureAwait(false);
         }
-        catch (OperationCanceledException) when (over.IsCancellationRequested)
+        catch (OperationCanceledException) when (stopReceiving.IsCancellationRequested)
         {
             // The connection stays usable.
         }
     }
 
-    private async Task<bool> IsDirectAsync(NpgsqlConnection connection, CancellationToken stop) =>
-        await RunAsync(connection, "SELECT pg_backend_pid()", stop).ConfigureAwait(false) is int pid
-        && pid == connection.ProcessID;
+    private async Task<int?> ReadBackendIdAsync(NpgsqlConnection connection, CancellationToken stop) =>
+        await ExecuteAsync(connection, "SELECT pg_backend_pid()", stop).ConfigureAwait(false) as int?;
 
     /// <summary>Only the owner of a table may vacuum it. For other users this does nothing but warn.</summary>
     private async Task VacuumAsync(NpgsqlConnection connection, CancellationToken stop)
     {
-        long began = time.GetTimestamp();
-        if (time.GetElapsedTime(vacuumed.At, began) < vacuumed.Pause)
+        if (vacuumSchedule.IsCoolingDown)
             return;
+        long startedAt = time.GetTimestamp();
         string schema = Statements.Quote(settings.Schema);
         string tables = $"{schema}.paxtor_kv, {schema}.paxtor_changes, {schema}.paxtor_head, {schema}.paxtor_leases";
-        await RunAsync(connection, $"VACUUM (SKIP_LOCKED, PARALLEL 0) {tables}", stop, VacuumSeconds)
+        await ExecuteAsync(connection, $"VACUUM (SKIP_LOCKED, PARALLEL 0) {tables}", stop, VacuumSeconds)
             .ConfigureAwait(false);
-        vacuumed = (began, time.GetElapsedTime(began) * VacuumShare);
+        vacuumSchedule.OnVacuumed(startedAt);
     }
 
-    private async Task<object?> RunAsync(
+    private async Task<object?> ExecuteAsync(
         NpgsqlConnection connection,
         string sql,
         CancellationToken stop,

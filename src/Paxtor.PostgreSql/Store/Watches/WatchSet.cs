@@ -6,34 +6,41 @@ namespace Paxtor.PostgreSql;
 /// <summary>The watches of a node. One poll serves them all. On the loop.</summary>
 internal sealed class WatchSet(EventLoop loop)
 {
-    private readonly HashSet<Watch> watches = [];
+    private readonly HashSet<PolledWatch> watches = [];
     private int lockWatches;
 
     /// <summary>Whether a caller waits for a lock, or a dashboard shows the locks.</summary>
     public bool WatchesLocks => lockWatches > 0;
 
-    public IWatch Begin(WatchRequest request, IWatchObserver observer)
+    public IWatch Add(WatchRequest request, IWatchObserver observer)
     {
-        Watch watch = new(this, request, observer);
+        PolledWatch watch = new(this, request, observer);
         watches.Add(watch);
-        lockWatches += watch.Topics.HasFlag(Topics.Locks) ? 1 : 0;
-        if (StoreRequestValidator.Validate(request.Range, PostgreSqlStore.RequestLimits) is { } refusal)
-            loop.Post(static s => s.Watch.End(new InvalidStoreRequestException(s.Why)), (Watch: watch, Why: refusal));
+        if (watch.Groups.HasFlag(KeyGroups.Locks))
+            lockWatches++;
+        string? refusal = StoreRequestValidator.Validate(request.Range, PostgreSqlStore.RequestLimits);
+        // Posted, so that the caller has the watch before its observer is called.
+        if (refusal is not null)
+            loop.Post<StoreException>(watch.End, new InvalidStoreRequestException(refusal));
         return watch;
     }
 
-    /// <summary>Whether a batch may have changes that a watch has not reported yet.</summary>
-    public bool Awaits(ChangeHint hint)
+    public void Remove(PolledWatch watch)
     {
-        if (hint.Topics == Topics.None || (hint.Topics == Topics.Locks && lockWatches == 0))
+        bool wasPresent = watches.Remove(watch);
+        if (wasPresent && watch.Groups.HasFlag(KeyGroups.Locks))
+            lockWatches--;
+    }
+
+    /// <summary>Whether a batch may have changes that a watch has not reported yet.</summary>
+    public bool MayHaveEvents(ChangeHint hint)
+    {
+        // Saves and uncontended locks, the most frequent batches, need no search.
+        if (hint.Groups == KeyGroups.None || (hint.Groups == KeyGroups.Locks && !WatchesLocks))
             return false;
-        foreach (Watch watch in watches)
+        foreach (PolledWatch watch in watches)
         {
-            if (
-                watch.Next <= hint.Revision
-                && (watch.Topics & hint.Topics) != Topics.None
-                && (!watch.Range.IsSingle || hint.Keys?.Contains(watch.Hash) != false)
-            )
+            if (watch.MayHaveEvents(hint))
                 return true;
         }
 
@@ -41,103 +48,45 @@ internal sealed class WatchSet(EventLoop loop)
     }
 
     /// <summary>Returns what a poll must read for the present watches.</summary>
-    public Round BeginRound() => new([.. watches]);
+    public Snapshot TakeSnapshot() => new([.. watches]);
 
     public void Close()
     {
-        foreach (Watch watch in watches.ToArray())
+        foreach (PolledWatch watch in watches.ToArray())
             watch.Dispose();
     }
 
     /// <summary>The watches that one poll serves. Those that begin meanwhile may need other revisions.</summary>
-    internal sealed class Round
+    internal sealed class Snapshot
     {
-        private readonly Watch[] watches;
+        private readonly PolledWatch[] watches;
 
-        public Round(Watch[] watches)
+        public Snapshot(PolledWatch[] watches)
         {
             this.watches = watches;
-            foreach (Watch watch in watches)
+            foreach (PolledWatch watch in watches)
             {
-                First = Math.Min(First, watch.Next);
-                Topics |= watch.Topics;
+                FirstRevision = Math.Min(FirstRevision, watch.NextRevision);
+                Groups |= watch.Groups;
             }
         }
 
-        public long First { get; } = long.MaxValue;
+        public long FirstRevision { get; } = long.MaxValue;
 
-        public Topics Topics { get; }
+        public KeyGroups Groups { get; }
 
         /// <summary>Reports the changes, and returns whether a watch had some.</summary>
         public bool Deliver(PollResult poll)
         {
-            ILookup<int, KeyValue> byKey = poll.Changes.ToLookup(static c => c.Key.GetHashCode());
-            bool any = false;
-            foreach (Watch watch in watches)
+            ILookup<int, KeyValue> changesByHash = poll.Changes.ToLookup(static c => c.Key.GetHashCode());
+            bool anyEvents = false;
+            foreach (PolledWatch watch in watches)
             {
-                if (watch.Next <= poll.Compacted)
-                    watch.End(new CompactedException(watch.Next, poll.Compacted));
-                else
-                    any |= watch.Report(poll, byKey);
+                bool hadEvents = watch.Report(poll, changesByHash);
+                anyEvents |= hadEvents;
             }
 
-            return any;
-        }
-    }
-
-    internal sealed class Watch(WatchSet set, WatchRequest request, IWatchObserver observer) : IWatch
-    {
-        private bool ended;
-
-        public KeyRange Range => request.Range;
-
-        public Topics Topics { get; } = TopicsOf.Range(request.Range);
-
-        public int Hash { get; } = request.Range.Start.GetHashCode();
-
-        /// <summary>The first revision that was not reported.</summary>
-        public long Next { get; private set; } = request.FromRevision;
-
-        public bool Report(PollResult poll, ILookup<int, KeyValue> byKey)
-        {
-            List<WatchEvent>? events = null;
-            foreach (
-                KeyValue change in ended ? []
-                : Range.IsSingle ? byKey[Hash]
-                : poll.Changes
-            )
-            {
-                if (change.ModRevision >= Next && Range.Contains(change.Key.Span))
-                    (events ??= []).Add(new(change.Version == 0 ? WatchEventKind.Delete : WatchEventKind.Put, change));
-            }
-
-            Next = Math.Max(Next, poll.Reached + 1);
-            if (events is null)
-                return false;
-            if (observer is ILockQueueObserver waiter && Topics == Topics.Locks)
-            {
-                // The commit of a release names the first entry, under the key of the queue and without a revision.
-                StoreKey queue = StoreKey.Copy(Range.Start.Span[..^LockRun.SuffixBytes]);
-                if (byKey[queue.GetHashCode()].LastOrDefault(c => c.ModRevision == 0 && c.Key == queue) is { } first)
-                    waiter.OnFirstInQueue(first.CreateRevision);
-            }
-            observer.OnEvents(events, events[^1].Item.ModRevision);
-            return true;
-        }
-
-        public void End(StoreException reason)
-        {
-            if (ended)
-                return;
-            Dispose();
-            observer.OnEnded(reason);
-        }
-
-        public void Dispose()
-        {
-            ended = true;
-            if (set.watches.Remove(this))
-                set.lockWatches -= Topics.HasFlag(Topics.Locks) ? 1 : 0;
+            return anyEvents;
         }
     }
 }

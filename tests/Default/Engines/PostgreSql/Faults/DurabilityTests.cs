@@ -14,7 +14,7 @@ public sealed class DurabilityTests(PostgreSqlServer server) : IClassFixture<Pos
 {
     private static readonly byte[] Key = "k"u8.ToArray();
     private readonly string schema = EngineServer.NewName("s");
-    private readonly List<Link> links = [];
+    private readonly List<StoreRoutines> opened = [];
     private readonly List<Task> calls = [];
 
     public static MatrixTheoryData<string, bool, bool> Looks => new(["read", "poll"], [false, true], [false, true]);
@@ -29,7 +29,7 @@ public sealed class DurabilityTests(PostgreSqlServer server) : IClassFixture<Pos
     public async ValueTask DisposeAsync()
     {
         await FlushAsync();
-        links.ForEach(static link => link.Dispose());
+        opened.ForEach(static routines => routines.Dispose());
     }
 
     [Theory]
@@ -37,9 +37,9 @@ public sealed class DurabilityTests(PostgreSqlServer server) : IClassFixture<Pos
     [InlineData(true)]
     public async Task Writers_WaitForTheFlush_ButNotForEachOther(bool isBorrowed)
     {
-        Link[] writers = [Open(isBorrowed), Open(isBorrowed), Open(isBorrowed)];
+        StoreRoutines[] writers = [Open(isBorrowed), Open(isBorrowed), Open(isBorrowed)];
         await server.LoseStandbyAsync();
-        foreach (Link writer in writers)
+        foreach (StoreRoutines writer in writers)
             await WaitsAsync(() => Put(writer));
         Assert.Equal(3L, await server.ExecuteAsync($"SELECT max(version) FROM {schema}.paxtor_kv WHERE key = 'k'"));
         await FlushAsync();
@@ -51,7 +51,7 @@ public sealed class DurabilityTests(PostgreSqlServer server) : IClassFixture<Pos
     [MemberData(nameof(Looks))]
     public async Task Readers_WaitForTheFlush(string how, bool isBorrowed, bool hasWriterDied)
     {
-        (Link writer, Link reader) = (Open(), Open(isBorrowed));
+        (StoreRoutines writer, StoreRoutines reader) = (Open(), Open(isBorrowed));
         if (hasWriterDied)
             await PutAndDieAsync(writer);
         await server.LoseStandbyAsync();
@@ -67,9 +67,9 @@ public sealed class DurabilityTests(PostgreSqlServer server) : IClassFixture<Pos
     [InlineData("poll")]
     public async Task UserThatMayOnlyRead_WaitsToo_ButNotForWhatIsDurable(string how)
     {
-        Link writer = Open();
+        StoreRoutines writer = Open();
         await server.ExecuteAsync($"CREATE ROLE {schema} LOGIN IN ROLE pg_read_all_data");
-        Link reader = Open(user: schema);
+        StoreRoutines reader = Open(user: schema);
         Put(writer);
         await server.LoseStandbyAsync();
         Assert.True(Sees(reader, how));
@@ -82,7 +82,7 @@ public sealed class DurabilityTests(PostgreSqlServer server) : IClassFixture<Pos
     [Fact]
     public async Task WriteThatChangesNothing_WaitsForTheStandby()
     {
-        Link writer = Open();
+        StoreRoutines writer = Open();
         await server.LoseStandbyAsync();
         await WaitsAsync(() => Commit(writer, static b => b.Add(StepKind.DeleteKey, key: Key)));
     }
@@ -90,7 +90,7 @@ public sealed class DurabilityTests(PostgreSqlServer server) : IClassFixture<Pos
     [Fact]
     public async Task RevokedLease_IsVisibleOnlyWhenDurable()
     {
-        Link writer = Open();
+        StoreRoutines writer = Open();
         Commit(writer, static b => b.Add(StepKind.Grant, jump: 60, arg: 7));
         Commit(writer, static b => b.Add(StepKind.Put, arg: 7, key: Key, value: Key));
         await server.LoseStandbyAsync();
@@ -108,8 +108,8 @@ public sealed class DurabilityTests(PostgreSqlServer server) : IClassFixture<Pos
         await server.ExecuteAsync($"CREATE ROLE {schema} LOGIN");
         await server.ExecuteAsync(PostgreSqlEngineScript.Create(schema, user: schema));
         await server.ExecuteAsync($"REVOKE DELETE ON {schema}.paxtor_changes FROM {schema}");
-        Link writer = Open(user: schema);
-        Failure failure = Failure.Of(Assert.Throws<PostgresException>(() => Put(writer)), Settings);
+        StoreRoutines writer = Open(user: schema);
+        CallFailure failure = CallFailure.Of(Assert.Throws<PostgresException>(() => Put(writer)), Settings);
         Assert.True(Sees(writer, "read"));
         Assert.True(failure.Kind == FailureKind.Unknown, "The write was refused, but has happened.");
     }
@@ -128,11 +128,11 @@ public sealed class DurabilityTests(PostgreSqlServer server) : IClassFixture<Pos
     [Fact]
     public async Task ReadBehindARewrite_SeesAllRows()
     {
-        Link link = Open();
-        Put(link);
+        StoreRoutines routines = Open();
+        Put(routines);
         using NpgsqlConnection rewriter = Connect();
         rewriter.Run(0, $"BEGIN; ALTER TABLE {schema}.paxtor_kv ALTER version TYPE bigint USING version + 0");
-        await WaitsAsync(() => Assert.True(Sees(link, "read"), "A key was hidden by a rewrite."));
+        await WaitsAsync(() => Assert.True(Sees(routines, "read"), "A key was hidden by a rewrite."));
         rewriter.Run(0, "COMMIT");
         await Task.WhenAll(calls);
     }
@@ -140,7 +140,7 @@ public sealed class DurabilityTests(PostgreSqlServer server) : IClassFixture<Pos
     [Fact]
     public void OpenTransaction_DoesNotMakeAPollReadTheOldHeads()
     {
-        Link writer = Open();
+        StoreRoutines writer = Open();
         using NpgsqlConnection report = Connect(),
             reader = Connect();
         report.Run(0, "BEGIN; SELECT pg_current_xact_id()");
@@ -150,35 +150,35 @@ public sealed class DurabilityTests(PostgreSqlServer server) : IClassFixture<Pos
         Assert.Equal(1L, reader.Run(0, $"SELECT pg_stat_get_xact_blocks_fetched('{schema}.paxtor_head'::regclass)"));
     }
 
-    private static Batch Commit(Link link, Action<Batch> add)
+    private static Batch Commit(StoreRoutines routines, Action<Batch> add)
     {
         Batch batch = new();
         add(batch);
         batch.JumpHere(batch.Add(StepKind.End));
-        link.Commit(batch, known: 0);
+        routines.Commit(batch, known: 0);
         return batch;
     }
 
-    private static void Put(Link link) =>
-        Commit(link, static b => b.Add(StepKind.Put, (int)Topics.Claims, key: Key, value: Key));
+    private static void Put(StoreRoutines routines) =>
+        Commit(routines, static b => b.Add(StepKind.Put, (int)KeyGroups.Claims, key: Key, value: Key));
 
-    private static bool Sees(Link link, string how)
+    private static bool Sees(StoreRoutines routines, string how)
     {
         try
         {
             return how == "read"
-                ? Commit(link, static b => b.Add(StepKind.GetKey, key: Key)).Found[0] is not null
-                : link.Poll(0, Topics.All, withLeases: false, known: 0).Changes.Count > 0;
+                ? Commit(routines, static b => b.Add(StepKind.GetKey, key: Key)).Found[0] is not null
+                : routines.Poll(0, KeyGroups.All, withLeases: false, known: 0).Changes.Count > 0;
         }
         catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.LockNotAvailable)
         {
             // The routines wait for a second at a time, and nodes then ask again.
-            return Sees(link, how);
+            return Sees(routines, how);
         }
     }
 
     /// <summary>Leaves what a writer does that is killed between its two commits.</summary>
-    private Task<object?> PutAndDieAsync(Link writer)
+    private Task<object?> PutAndDieAsync(StoreRoutines writer)
     {
         Put(writer);
         return server.ExecuteAsync(
@@ -197,11 +197,11 @@ public sealed class DurabilityTests(PostgreSqlServer server) : IClassFixture<Pos
     }
 
     /// <summary>On a borrowed connection, as through PgBouncer, each transaction must override the settings.</summary>
-    private Link Open(bool isBorrowed = false, string user = "postgres")
+    private StoreRoutines Open(bool isBorrowed = false, string user = "postgres")
     {
-        links.Add(new Link(Settings, Connect(isBorrowed, user), NullLogger.Instance));
-        links[^1].Open(known: 0);
-        return links[^1];
+        opened.Add(new StoreRoutines(Settings, Connect(isBorrowed, user), NullLogger.Instance));
+        opened[^1].Open(known: 0);
+        return opened[^1];
     }
 
     private async Task WaitsAsync(Action call)

@@ -143,11 +143,15 @@ public sealed class CopyTests(PostgreSqlServer server) : IClassFixture<PostgreSq
         );
         await node.DisposeAsync();
         using NpgsqlDataSource source = settings.Hosts[0]();
-        using Link link = new(settings, await source.OpenConnectionAsync(), new TestLog().CreateLogger(""));
-        Assert.NotEmpty(link.Poll(token, Topics.Locks, withLeases: false, token).Changes);
+        using StoreRoutines routines = new(
+            settings,
+            await source.OpenConnectionAsync(),
+            new TestLog().CreateLogger("")
+        );
+        Assert.NotEmpty(routines.Poll(token, KeyGroups.Locks, withLeases: false, token).Changes);
         await using NpgsqlCommand rewrite = new(Rewrite("changes"), admin);
         await rewrite.ExecuteNonQueryAsync();
-        Task<PollResult> poll = Task.Run(() => link.Poll(token, Topics.Locks, withLeases: false, token));
+        Task<PollResult> poll = Task.Run(() => routines.Poll(token, KeyGroups.Locks, withLeases: false, token));
         await CommitWhenAwaitedAsync(admin, "changes");
 
         Assert.NotEmpty((await poll).Changes);
@@ -234,11 +238,11 @@ public sealed class CopyTests(PostgreSqlServer server) : IClassFixture<PostgreSq
         EngineSettings settings = new([], null, "db", "paxtor", "c", Wait.Limit);
         await using NpgsqlConnection connection = new(address);
         await connection.OpenAsync();
-        Opening opening = new(connection, settings, NullLogger.Instance);
-        opening.Run(known: 0);
+        HistoryCheck check = new(connection, settings, NullLogger.Instance);
+        check.Run(known: 0);
         await RunAsync("DROP SCHEMA paxtor CASCADE");
 
-        Assert.True(Failure.IsMissingSchema(Assert.Throws<PostgresException>(() => opening.Run(known: 0))));
+        Assert.True(CallFailure.IsMissingSchema(Assert.Throws<PostgresException>(() => check.Run(known: 0))));
     }
 
     [Fact]
@@ -246,7 +250,7 @@ public sealed class CopyTests(PostgreSqlServer server) : IClassFixture<PostgreSq
     {
         TestLog log = new();
         NodeSettings settings = NodeSettings.Read(new PaxtorOptions().UsePostgreSql(Text));
-        NodeWarnings.ReportWaiting(settings, ServerHealth.Hold(20), log.CreateLogger(""));
+        NodeWarnings.ReportWaiting(settings, ServerHealth.PauseMessage(20), log.CreateLogger(""));
         Assert.True(log.Has("paxtor sessions resume"));
         Assert.False(log.Has("Start PostgreSQL"));
     }

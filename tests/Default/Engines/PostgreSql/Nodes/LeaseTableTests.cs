@@ -1,6 +1,3 @@
-using Microsoft.Extensions.Logging.Abstractions;
-using Paxtor.Foundation.Loop;
-using Paxtor.Loop;
 using Paxtor.Tests.PostgreSql;
 
 namespace Paxtor.PostgreSql.Tests.Nodes;
@@ -30,22 +27,6 @@ public sealed class LeaseTableTests(PostgreSqlServer server)
         await AddLeasesAsync("1", seconds: 1);
         await Wait.UntilAsync(async () => await TimeToLiveAsync(1) is null);
         Assert.Equal(3600, await TimeToLiveAsync(2));
-    }
-
-    [Theory]
-    [InlineData(10, 60, 1)]
-    [InlineData(10, 0, 1)]
-    [InlineData(10, 2, 0.2)]
-    [InlineData(2, 12, 0.2)]
-    public async Task Intervals_FollowTheShortestTimeToLive(int own, byte lease, double pace)
-    {
-        using SerialLoop loop = new(TimeProvider.System, 1, static e => Assert.Fail(e.Message));
-        await loop.RunOnLoopAsync(() =>
-        {
-            using LeaseExpiry expiry = new(loop, static (_, _) => new(false), NullLogger.Instance);
-            expiry.Observe([1, .. new byte[18], lease, .. new byte[16]]);
-            Assert.Equal(pace, expiry.PaceWith(TimeSpan.FromSeconds(own)));
-        });
     }
 
     [Fact]

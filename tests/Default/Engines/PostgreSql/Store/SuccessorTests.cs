@@ -61,7 +61,7 @@ public sealed class SuccessorTests(PostgreSqlServer server)
         object? channel = listener.Run(0, "SELECT 'paxtor_' || to_hex(cluster) FROM paxtor.paxtor_head");
         List<string> heard = [];
         listener.Notification += (_, e) =>
-            heard.AddRange(ChangeHint.Parse(e.Payload).Topics == Topics.Locks ? [e.Payload] : []);
+            heard.AddRange(ChangeHint.Parse(e.Payload).Groups == KeyGroups.Locks ? [e.Payload] : []);
         listener.Run(0, $"LISTEN {channel}");
 
         await first.DisposeAsync();
