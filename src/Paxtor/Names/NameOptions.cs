@@ -230,7 +230,7 @@ public sealed record NameOptions
         : failsFast ? OnLost.FailFast
         : null;
 
-    internal static ArgumentOutOfRangeException Invalid(string option, object value, string range) =>
+    private static ArgumentOutOfRangeException Invalid(string option, object value, string range) =>
         new(null, value, $"{nameof(NameOptions)}.{option} must be {range}.");
 }
 
