@@ -33,7 +33,7 @@ internal sealed class QuorumFrameRouter(QuorumVoter? voter, QuorumStore store) :
         if (frame.IsEmpty)
             throw new WireFormatException("a frame is empty");
         bool isForBoth = (FrameKind)frame[0] is FrameKind.Goodbye or FrameKind.VoterStatus;
-        if (voter is not null && (isForBoth || QuorumVoter.IsForVoter(frame)))
+        if (voter is not null && (isForBoth || IsOnlyForVoter(frame)))
         {
             voter.OnFrame(peer, frame);
             if (!isForBoth)
@@ -42,4 +42,13 @@ internal sealed class QuorumFrameRouter(QuorumVoter? voter, QuorumStore store) :
 
         store.OnFrame(peer, frame);
     }
+
+    private static bool IsOnlyForVoter(ReadOnlySpan<byte> frame) =>
+        (FrameKind)frame[0] switch
+        {
+            FrameKind.Raft or FrameKind.SnapshotChunk or FrameKind.Formation => true,
+            FrameKind.Request or FrameKind.WatchOpen or FrameKind.WatchClose => true,
+            FrameKind.Response => (ResponseFrame.Read(frame[1..]).Id & QuorumVoter.VoterRequestBit) != 0,
+            _ => false,
+        };
 }

@@ -25,18 +25,13 @@ namespace Paxtor.Quorum.Voter;
 /// committed entries, and answers requests. Last, it sends changes to watches, and flushes the network once. A change
 /// is acknowledged when it is durable on a majority and applied here.
 /// </remarks>
-internal sealed partial class QuorumVoter : INetworkHandler
+internal sealed class QuorumVoter : INetworkHandler
 {
     /// <summary>
     /// Set in the ids of requests that a voter forwards. So their answers differ from those to a client in the same
     /// node.
     /// </summary>
     public const ulong VoterRequestBit = 1UL << 63;
-
-    private static readonly TimeSpan WaitingLogPause = TimeSpan.FromSeconds(10);
-
-    /// <summary>The time in which a follower applies what it has missed, before it asks for the events.</summary>
-    private static readonly TimeSpan HistoryDelay = TimeSpan.FromSeconds(1);
 
     private readonly QuorumVoterOptions options;
     private readonly EventLoop loop;
@@ -59,47 +54,33 @@ internal sealed partial class QuorumVoter : INetworkHandler
     private readonly LoopTimer ticker;
     private readonly ElectionTimer elections;
     private readonly LeaderDelays delays;
-    private readonly Wake wake;
-    private RecoveredState? recovered;
+    private readonly LoopWaker wake;
+    private readonly VoterPeers peers;
+    private readonly HistoryExchange historyExchange;
+    private readonly FormationWaitLog waitLog;
+    private readonly RaftStart raftStart;
     private RaftDriver? driver;
     private MembershipLeader? membership;
 
-    /// <summary>The configuration of the core from which <see cref="Members"/> was read.</summary>
+    /// <summary>The configuration of the core at the end of the last turn.</summary>
     private RaftConfiguration? configuration;
-
-    /// <summary>The last committed list of members that was applied, or was in a restored snapshot.</summary>
-    private QuorumMembers? appliedMembers;
 
     /// <summary>The entry with the last committed list of members in the log; 0 for the founders.</summary>
     private ulong membersIndex;
     private byte[] fromClient = new byte[1024];
-    private long lastTick;
     private long quorumSeenAt;
-    private long nextWaitingLog;
-
-    /// <summary>The <see cref="RaftDriver.StatusSince"/> for which this voter has asked for the events.</summary>
-    private long historyOf;
     private bool started;
     private bool stopped;
-    private Action? leaveDone;
-    private long leaveUntil;
+
+    /// <summary>Null unless the voter is shutting down gracefully.</summary>
+    private Departure? departure;
 
     /// <summary>Makes a voter. It does nothing before <see cref="Start"/>. On the loop.</summary>
-    /// <param name="options">The settings.</param>
-    /// <param name="identity">
-    /// The durable identity of the data directory; see <see cref="VoterStorage.Identity"/>.
-    /// </param>
-    /// <param name="recovered">
-    /// The state in the directory; see <see cref="VoterStorage.Recovered"/>. Null until the cluster is formed.
-    /// </param>
-    /// <param name="loop">The node's event loop.</param>
-    /// <param name="network">The node's network. Its handler must pass its calls to this voter.</param>
-    /// <param name="startWorker">
-    /// Makes a log worker that reports to the given events. The caller must dispose the worker after
-    /// <see cref="Stop"/>.
-    /// </param>
-    /// <param name="owner">Receives the events of the voter.</param>
-    /// <param name="logger">The log.</param>
+    /// <remarks>
+    /// <paramref name="identity"/> and <paramref name="recovered"/> come from <see cref="VoterStorage"/>; the latter is
+    /// null until the cluster is formed. The network's handler must pass its calls to this voter. The caller must
+    /// dispose the result of <paramref name="startWorker"/> after <see cref="Stop"/>.
+    /// </remarks>
     /// <exception cref="ArgumentException">A setting is out of range, or contradicts another.</exception>
     /// <exception cref="WireFormatException">The recovered snapshot is malformed.</exception>
     public QuorumVoter(
@@ -129,7 +110,6 @@ internal sealed partial class QuorumVoter : INetworkHandler
                 nameof(recovered)
             );
         this.options = options;
-        this.recovered = recovered;
         this.loop = loop;
         this.network = network;
         this.owner = owner;
@@ -142,7 +122,8 @@ internal sealed partial class QuorumVoter : INetworkHandler
         responder = new Responder(options, outbox, audit);
         refusals = new RefusalLogger(logger, clock);
         Machine = new StoreStateMachine(options.Machine with { ResponseBytesMax = options.Limits.MaxResponseBytes });
-        Machine.Observer = History = new ClusterHistory(options.Name, Machine, options.Access, clock);
+        History = new ClusterHistory(options.Name, Machine, options.Access, clock);
+        Machine.Observer = History;
         router = new RequestRouter(options, clock, responder, outbox, this, refusals, Machine);
         watches = new WatchServer(options, loop, outbox, Machine);
         problems = new FormationProblems(clock, logger);
@@ -158,15 +139,17 @@ internal sealed partial class QuorumVoter : INetworkHandler
             outbox,
             worker,
             problems,
-            new FormationReports(this, options)
+            new FormationReports(this)
         );
         ticker = loop.CreateTimer(static s => ((QuorumVoter)s!).Guarded(static m => m.Tick()), this);
-        elections = new ElectionTimer(this);
+        elections = new ElectionTimer(options, loop, () => Guarded(static m => m.elections.OnDue(m.driver!)));
         delays = new LeaderDelays(loop);
-        wake = new Wake(loop);
+        wake = new LoopWaker(loop);
+        peers = new VoterPeers(options, network, connections, formation, guard, status, History, logger);
+        historyExchange = new HistoryExchange(clock, router, responder);
+        waitLog = new FormationWaitLog(formation, clock, logger);
+        raftStart = new RaftStart(options, recovered, logger);
     }
-
-    private QuorumMembers? Members => status.Members;
 
     /// <summary>The status of the voter.</summary>
     public LocalVoterStatus Status => status.Status;
@@ -191,30 +174,34 @@ internal sealed partial class QuorumVoter : INetworkHandler
     public Action<ulong, ulong>? Applied { get; set; }
 
     /// <summary>
-    /// Whether a frame is for the voter of a node, and not for its client. A <see cref="FrameKind.Goodbye"/> and a
-    /// <see cref="FrameKind.VoterStatus"/> are for both.
+    /// The number of voters that may still fail without a loss of the quorum. Null unless this voter leads others.
     /// </summary>
-    /// <param name="frame">The frame, including the byte of its kind.</param>
-    public static bool IsForVoter(ReadOnlySpan<byte> frame)
-    {
-        if (frame.IsEmpty)
-            return true;
-        switch ((FrameKind)frame[0])
-        {
-            case FrameKind.Raft
-            or FrameKind.SnapshotChunk
-            or FrameKind.Formation
-            or FrameKind.Request
-            or FrameKind.WatchOpen
-            or FrameKind.WatchClose
-            or FrameKind.Goodbye:
-                return true;
-            case FrameKind.Response:
-                return (ResponseFrame.Read(frame[1..]).Id & VoterRequestBit) != 0;
-            default:
-                return false;
-        }
-    }
+    public int? SpareVoters => LeadsOthers ? membership!.Spare : null;
+
+    /// <summary>The number of voters that do not answer. Null unless this voter leads others.</summary>
+    public int? DownVoters => SpareVoters is null ? null : membership!.Down;
+
+    /// <summary>
+    /// Signs commands that change the members. Null while this node is no member of a quorum.
+    /// </summary>
+    public MemberSigner? Signer =>
+        driver is not null && options.Key is not null
+            ? new MemberSigner(formation.ClusterId, formation.Identity.NodeId, options.Key)
+            : null;
+
+    private bool LeadsOthers => driver?.Raft.Role == RaftRole.Leader && driver.Raft.Configuration.Voters.Length > 1;
+
+    /// <summary>
+    /// Handles a committed list of voters that the client of this node has received. A node that is not a member sends
+    /// it to others, which may only know this node from their settings.
+    /// </summary>
+    public void OnVoters(ulong index, IReadOnlyList<VoterAddress> voters) => peers.AnnounceVoters(index, voters);
+
+    /// <summary>
+    /// Whether this voter keeps a connection to a node. It does so to all members, and to the voters in its settings:
+    /// other nodes that start with the same settings find this voter only through them, after all voters have moved.
+    /// </summary>
+    public bool Keeps(string name) => driver is not null && peers.IsKnown(name);
 
     /// <summary>Opens the connections to the other voters, and begins to take part in the quorum.</summary>
     public void Start()
@@ -223,7 +210,7 @@ internal sealed partial class QuorumVoter : INetworkHandler
             throw new InvalidOperationException("A voter is started once.");
         started = true;
         loop.AtEndOfTurn(() => Guarded(static m => m.EndTurn()));
-        lastTick = clock.GetTimestamp();
+        elections.BeginInterval(clock.GetTimestamp());
         quorumSeenAt = clock.GetTimestamp();
         Guarded(static m => m.StartGuarded());
     }
@@ -266,7 +253,7 @@ internal sealed partial class QuorumVoter : INetworkHandler
     public void OnConnected(PeerId peer)
     {
         if (!stopped)
-            Guarded(static (m, p) => m.Connected(m.connections.Connected(p)), peer);
+            Guarded(static (m, p) => m.peers.OnConnected(m.connections.Connected(p), m.Machine.Revision), peer);
     }
 
     /// <inheritdoc/>
@@ -285,8 +272,7 @@ internal sealed partial class QuorumVoter : INetworkHandler
 
     private void StartGuarded()
     {
-        foreach (VoterAddress seed in options.Voters)
-            Dial(seed.Name, seed.Endpoint);
+        peers.DialConfigured();
         if (formation.Identity.State == FormationState.Formed)
             BeginRaft();
         formation.Tick();
@@ -297,41 +283,10 @@ internal sealed partial class QuorumVoter : INetworkHandler
     private void BeginRaft()
     {
         StoredIdentity identity = formation.Identity;
-        RaftConfiguration first = identity.Joined.IsEmpty
-            ? new RaftConfiguration(identity.Voters.Select(static v => v.Id))
-            : QuorumMembers.ReadConfiguration(identity.Joined);
-        RaftSnapshot snapshot = recovered?.Snapshot?.Meta ?? new RaftSnapshot(0, 0, first);
-        SetAppliedMembers(snapshot);
-        foreach (string note in recovered?.Notes ?? [])
-            VoterLogMessages.Recovery(logger, note);
-        if (recovered?.Snapshot is { } data)
-            Machine.Restore(data.Chunks);
-        RaftInitialState initial = new()
-        {
-            HardState = recovered?.HardState ?? default,
-            Snapshot = snapshot,
-            Entries = recovered?.Entries ?? default,
-        };
-        string clusterId = formation.ClusterId.ToString("x32", System.Globalization.CultureInfo.InvariantCulture);
-        bool joins = !identity.Joined.IsEmpty;
-        string voterNames = string.Join(", ", identity.Voters.Select(static v => v.Name));
-        if (recovered is null && !joins)
-            AuditTrail.LogFounded(options.AuditLog, clusterId, voterNames);
-        recovered = null; // frees its buffers
-        RaftOptions raftOptions = new()
-        {
-            Id = identity.NodeId,
-            ElectionTicks = options.ElectionTicks,
-            CalmElectionTicks = options.CalmElectionTicks,
-            HeartbeatTicks = QuorumVoterOptions.TicksPerHeartbeat,
-            MaxMessageBytes = Math.Min(1 << 20, network.MaxFrameBytes / 2),
-            MaxUncommittedBytes = options.MaxUncommittedBytes,
-            SnapshotTailEntries = options.SnapshotTailEntries,
-            DeferCommitNotices = true,
-            PaceSpares = true,
-            ReadConfiguration = QuorumMembers.ReadConfiguration,
-        };
-        RaftNode raft = new(raftOptions, initial, loop.Random);
+        RaftSnapshot snapshot = raftStart.BaseSnapshot(identity);
+        peers.OnRestored(snapshot);
+        RaftInitialState initial = raftStart.Restore(identity, snapshot, Machine);
+        RaftNode raft = raftStart.CreateCore(identity, initial, network, loop.Random);
         driver = new RaftDriver(
             options,
             clock,
@@ -347,33 +302,125 @@ internal sealed partial class QuorumVoter : INetworkHandler
         )
         {
             Applied = (index, term) => Applied?.Invoke(index, term),
-            NameOf = id => Members?.Find(id)?.Name ?? "",
+            NameOf = id => peers.Members?.Find(id)?.Name ?? "",
             MembersApplied = OnMembersApplied,
-            Restored = SetAppliedMembers,
+            Restored = peers.OnRestored,
             BeforeFirstList = formation.KeepOldProgramsOut,
         };
         membership = new(options, clock, driver, router, connections, formation, responder, logger);
         RefreshMembers();
-        if (joins)
-            VoterLogMessages.Joined(logger, clusterId, string.Join(", ", Names(Members!)));
-        else
-            VoterLogMessages.Formed(logger, clusterId, string.Join(", ", Names(Members!)));
-        bool isAlone = raft.Configuration.Voters.Length == 1 && raft.Configuration.IsVoter(raft.Id);
-        for (int i = 0; isAlone && raft.Role == RaftRole.Follower && i < 2 * options.ElectionTicks; i++)
-            raft.Tick(); // a single voter need not wait for another leader
+        raftStart.Complete(identity, raft, peers.Members!);
     }
 
-    private void Connected(PeerConnection connection)
+    private void OnMembersApplied(RaftEntry entry)
     {
-        connection.IsConnected = true;
-        connections.SetVoterId(connection, 0); // it may have another data directory now
-        (connection.Access, connection.Remote) = (
-            network.InfoOf(connection.Peer).Access,
-            network.InfoOf(connection.Peer).Remote
-        );
-        if (IsKnown(connection.Name))
-            formation.Introduce(connection);
-        status.Send(connection, Machine.Revision);
+        peers.OnApplied(entry);
+        membership!.OnApplied(entry);
+    }
+
+    /// <summary>Notices when the core has another configuration, and when that is committed.</summary>
+    private void RefreshMembers()
+    {
+        RaftNode raft = driver!.Raft;
+        if (!ReferenceEquals(raft.Configuration, configuration))
+        {
+            configuration = raft.Configuration;
+            peers.OnConfiguration(configuration);
+            driver.RouteChanged = true;
+        }
+
+        // The founders are known from the settings.
+        ulong index = configuration.Data.IsEmpty ? 0 : raft.ConfigurationIndex;
+        if (index > raft.Applied || index == membersIndex)
+            return;
+        membersIndex = index;
+        peers.OnCommitted(index, raft);
+    }
+
+    private void OnFrameGuarded(PeerConnection from, ReadOnlySpan<byte> frame)
+    {
+        try
+        {
+            OnFrame(from, frame);
+        }
+        catch (WireFormatException)
+        {
+            throw; // the network drops the connection
+        }
+#pragma warning disable CA1031 // Reported to the owner. This voter stops.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            Fail(e);
+        }
+    }
+
+    private void OnFrame(PeerConnection from, ReadOnlySpan<byte> frame)
+    {
+        if (frame.IsEmpty)
+            throw new WireFormatException("a frame is empty");
+        ReadOnlySpan<byte> message = frame[1..];
+        switch ((FrameKind)frame[0])
+        {
+            case FrameKind.Raft:
+                OnRaft(from, message);
+                break;
+            case FrameKind.SnapshotChunk:
+                OnSnapshotChunk(from, message);
+                break;
+            case FrameKind.Formation:
+                peers.OnFormation(from, FormationFrame.Read(message), driver);
+                break;
+            case FrameKind.Request:
+                router.OnRequest(from, RequestFrame.Read(message));
+                break;
+            case FrameKind.Response:
+                router.OnResponse(from, ResponseFrame.Read(message));
+                break;
+            case FrameKind.WatchOpen:
+                watches.Open(from, WatchOpenFrame.Read(message));
+                break;
+            case FrameKind.WatchClose:
+                WatchServer.Close(from, WatchCloseFrame.Read(message));
+                break;
+            case FrameKind.Goodbye:
+                OnGoodbye(from, GoodbyeFrame.Read(message));
+                break;
+            case FrameKind.VoterStatus:
+                peers.OnVoterStatus(from, message, driver);
+                break;
+            default:
+                break; // for the client in this node, or of a later version
+        }
+    }
+
+    private void OnRaft(PeerConnection from, ReadOnlySpan<byte> bytes)
+    {
+        RaftMessage message = RaftCodec.Read(bytes);
+        if (driver is null || !from.IsBound)
+            return;
+        if (message.From != from.VoterId || message.To != driver.Raft.Id)
+            return; // it is for or from a data directory that the node had before
+        driver.Step(from, message);
+    }
+
+    private void OnSnapshotChunk(PeerConnection from, ReadOnlySpan<byte> bytes)
+    {
+        SnapshotChunkFrame frame = SnapshotChunkFrame.Read(bytes);
+        if (driver is null || !from.IsBound)
+            return;
+        if (frame.Answer == SnapshotAnswer.None)
+            driver.SnapshotsIn.OnPart(from, frame);
+        else
+            driver.SnapshotsOut.OnAnswer(from, frame);
+    }
+
+    private void OnGoodbye(PeerConnection from, GoodbyeFrame frame)
+    {
+        if (!from.IsBound || driver is null)
+            return;
+        VoterLogMessages.PeerLeaves(logger, from.Name, frame.Reason);
+        elections.OnVoterLost(driver, from.VoterId);
     }
 
     private void Disconnected(PeerConnection connection)
@@ -392,35 +439,39 @@ internal sealed partial class QuorumVoter : INetworkHandler
         {
             driver.SnapshotsOut.OnDisconnected(connection);
             driver.SnapshotsIn.OnDisconnected(connection);
-            driver.Raft.PeerUnreachable(connection.VoterId);
-            LeaderLost(connection, driver.Raft);
+            elections.OnVoterLost(driver, connection.VoterId);
         }
 
-        if (Members?.Find(connection.VoterId) is { } member)
-            Dial(member.Name, member.Endpoint); // the connection may have been closed, because the voter did not read
+        peers.Redial(connection.VoterId);
     }
 
     private void Tick()
     {
         long now = clock.GetTimestamp();
-        long gap = now - lastTick;
-        lastTick = now;
+        long gap = elections.BeginInterval(now);
         bool stoodStill = gap > clock.ToTimestamp(options.ElectionTimeout);
         if (stoodStill)
             VoterLogMessages.StoodStill(logger, (long)clock.GetElapsedTime(0, gap).TotalMilliseconds);
         formation.Tick();
-        LogWaiting(now);
+        if (driver is null)
+            waitLog.Tick(now);
         outbox.Retry();
         router.Sweep(now);
         AbandonLeftBehind(now);
-        elections.ReportDelay(gap);
-        driver?.Tick(elections.EndHeartbeat(), stoodStill ? gap : 0, router);
+        if (driver is not null)
+        {
+            elections.ReportDelay(driver.Raft, gap);
+            int ticks = elections.TakeUnreportedTicks();
+            driver.Tick(ticks, stoodStill ? gap : 0, router);
+        }
+
         membership?.Tick();
         History.Tick();
-        AskForHistory(now);
+        if (LeaderConnection is not null)
+            historyExchange.AskNewLeader(driver!, now);
         driver?.RouteChanged = true; // route held requests again at each tick
         GuardWatches(now);
-        TickLeave();
+        LeaveIfDue();
         ticker.Arm(options.HeartbeatInterval);
     }
 
@@ -430,28 +481,17 @@ internal sealed partial class QuorumVoter : INetworkHandler
     /// </summary>
     private void AbandonLeftBehind(long now)
     {
-        if (
-            driver is not { Raft: { Leader: not 0 } raft } led
-            || now - led.StatusSince < clock.ToTimestamp(QuorumVoterOptions.LeftBehindAfter)
-        )
+        if (driver is null || driver.Raft.Leader == 0)
             return;
+        if (now - driver.StatusSince < clock.ToTimestamp(QuorumVoterOptions.LeftBehindAfter))
+            return;
+        RaftNode raft = driver.Raft;
         foreach (ulong id in raft.Configuration.Voters)
         {
-            if (id != raft.Leader && connections.Voter(id) is { IsConnected: true } voter && voter.Term < raft.Term)
+            PeerConnection? voter = connections.Voter(id);
+            if (id != raft.Leader && voter is not null && voter.IsConnected && voter.Term < raft.Term)
                 router.Abandon(voter, $"Another leader was elected before {voter.Name} responded.");
         }
-    }
-
-    /// <summary>Logs, at a limited rate, for which voters the formation of the cluster waits.</summary>
-    private void LogWaiting(long now)
-    {
-        if (driver is not null || formation.Identity is { NodeId: 0 } or { IsRemoved: true } || now < nextWaitingLog)
-            return;
-        nextWaitingLog = now + clock.ToTimestamp(WaitingLogPause);
-        if (formation.Missing is { Length: > 0 } missing)
-            VoterLogMessages.WaitingForVoters(logger, missing);
-        else if (formation is { Identity.OnlyJoins: true, KnowsCluster: false })
-            VoterLogMessages.WaitingForCluster(logger);
     }
 
     /// <summary>
@@ -491,7 +531,7 @@ internal sealed partial class QuorumVoter : INetworkHandler
         if (status.Status.HasQuorum)
         {
             quorumSeenAt = clock.GetTimestamp();
-            if (driver is not { Disk.Stalls: true })
+            if (driver is null || !driver.Disk.Stalls)
                 watches.Resume();
         }
 
@@ -514,14 +554,12 @@ internal sealed partial class QuorumVoter : INetworkHandler
             return;
         }
 
-        leaveDone += done;
-        leaveUntil = clock.GetTimestamp() + clock.ToTimestamp(options.ElectionTimeout);
-        if (
-            driver is { Raft.Role: RaftRole.Leader }
-            && driver.Successor(beyond: 0) is { } target
-            && driver.HandOver(target.VoterId, router)
-        )
-            VoterLogMessages.Leaving(logger, target.Name);
+        departure ??= new Departure(clock, connections, outbox, responder);
+        departure.Add(done, options.ElectionTimeout);
+        PeerConnection? successor = driver?.Raft.Role == RaftRole.Leader ? driver.Successor(beyond: 0) : null;
+        bool handsOver = successor is not null && driver!.HandOver(successor.VoterId, router);
+        if (handsOver)
+            VoterLogMessages.Leaving(logger, successor!.Name);
         wake.Post();
     }
 
@@ -546,7 +584,8 @@ internal sealed partial class QuorumVoter : INetworkHandler
 
     private void OnRoomChanged(DiskRoom room)
     {
-        if (room.Problem is { } problem)
+        string? problem = room.Problem;
+        if (problem is not null)
             VoterLogMessages.DiskShort(logger, problem);
         else
             VoterLogMessages.DiskHasRoom(logger);
@@ -554,39 +593,57 @@ internal sealed partial class QuorumVoter : INetworkHandler
         driver?.Room = room;
     }
 
-    internal bool IsLeaving => leaveDone is not null;
+    internal bool IsLeaving => departure is not null;
+
+    private void LeaveIfDue()
+    {
+        Departure? leaving = departure;
+        if (leaving is null || !leaving.IsDue(LeadsOthers))
+            return;
+        FailRequests(Departure.Reason);
+        leaving.SayGoodbye();
+        departure = null;
+        StopActing();
+        leaving.NotifyWaiters();
+    }
+
+    private void OnRemovalNotice(PeerConnection from, FormationFrame notice)
+    {
+        if (driver is null || !peers.IsRemovalCurrent(notice, driver.Raft))
+            return;
+        if (from.IsBound)
+        {
+            Retire();
+            return;
+        }
+
+        problems.Record(from, VoterRefusals.RemovedByUnknown(options.Name, from.Name), mayPass: false, isRemoval: true);
+    }
 
     /// <summary>
-    /// Waits, within the time limit, until another voter leads and all requests are answered. Then it stops.
+    /// Stops to take part, because the cluster has removed this member. The node goes on as a client. At its next start
+    /// the directory is like a new one.
     /// </summary>
-    private void TickLeave()
+    private void Retire()
     {
-        if (!IsLeaving)
-            return;
-        bool leads = driver is { Raft: { Role: RaftRole.Leader, Configuration.Voters.Length: > 1 } };
-        bool busy = leads || responder.InFlight > 0;
-        if (busy && clock.GetTimestamp() < leaveUntil)
-            return;
-        const string reason = "This voter is shutting down.";
+        formation.Leave();
+        FailRequests("This node is no longer a voter.");
+        driver!.Stop();
+        driver = null;
+        membership = null;
+        elections.Cancel();
+        watches.Suspend();
+        VoterLogMessages.Removed(logger);
+        owner.OnRemoved();
+    }
+
+    private void FailRequests(string reason)
+    {
         router.FailAll(reason);
         driver?.FailRevocations(reason);
         driver?.Writes.FailAll(reason);
         driver?.Reads.FailAll(reason);
         membership?.FailAll(reason);
-        for (int i = 0; i < connections.Count; i++)
-        {
-            if (connections.At(i) is not { IsConnected: true } connection)
-                continue;
-            connection.Watches?.EndAll(WatchEndReason.NoQuorum, reason);
-            new GoodbyeFrame { Reason = reason }.Write(outbox.Head);
-            outbox.TrySend(connection);
-        }
-
-        outbox.Flush();
-        Action done = leaveDone!;
-        leaveDone = null;
-        StopActing();
-        done();
     }
 
     /// <summary>
@@ -625,12 +682,20 @@ internal sealed partial class QuorumVoter : INetworkHandler
     internal bool CanAccept => driver is { CanAccept: true } && !guard.Halts;
 
     /// <summary>The connection to the leader; null if there is no leader, or it is not connected.</summary>
-    internal PeerConnection? LeaderConnection =>
-        driver is { Raft: { Leader: not 0, QuorumActive: true } raft }
-        && raft.Leader != raft.Id
-        && connections.Voter(raft.Leader) is { IsConnected: true, IsBound: true } leader
-            ? leader
-            : null;
+    internal PeerConnection? LeaderConnection
+    {
+        get
+        {
+            RaftNode? raft = Raft;
+            if (raft is null || raft.Leader == 0 || !raft.QuorumActive || raft.Leader == raft.Id)
+                return null;
+            PeerConnection? leader = connections.Voter(raft.Leader);
+            return leader is not null && leader.IsConnected && leader.IsBound ? leader : null;
+        }
+    }
+
+    /// <summary>Handles the leader's answer to <see cref="RequestRouter.AskForReport"/>.</summary>
+    internal void OnReport(VoterReport report) => History.Merge(report);
 
     /// <summary>Whether this voter has stopped. Then it no longer holds requests.</summary>
     internal bool IsStopped => stopped;
@@ -641,7 +706,7 @@ internal sealed partial class QuorumVoter : INetworkHandler
         if (operation is RequestOperation.Members or RequestOperation.ChangeMembers)
             membership!.Accept(origin, operation, request);
         else if (operation == RequestOperation.Report)
-            AnswerReport(origin, request);
+            historyExchange.Answer(driver!, origin, request);
         else
             driver!.Accept(origin, operation, request, router);
     }
@@ -649,7 +714,7 @@ internal sealed partial class QuorumVoter : INetworkHandler
     /// <summary>Answers a request with the status of this voter.</summary>
     internal void AnswerStatus(in RequestOrigin origin)
     {
-        Foundation.Wire.ProtoWriter payload = new(128);
+        ProtoWriter payload = new(128);
         status.Frame(origin.Connection!, Machine.Revision).WriteMessage(payload);
         responder.Answer(origin, ResponseStatus.Ok, null, payload.Written);
     }
@@ -680,57 +745,14 @@ internal sealed partial class QuorumVoter : INetworkHandler
     }
 
     /// <summary>Connects the formation with the rest of the voter.</summary>
-    private sealed class FormationReports(QuorumVoter voter, QuorumVoterOptions options) : IFormationEvents
+    private sealed class FormationReports(QuorumVoter voter) : IFormationEvents
     {
         public void OnFormed() => voter.BeginRaft();
 
-        public void OnRemoved(PeerConnection from, FormationFrame frame)
-        {
-            // A voter that is behind may not know yet that this member has joined. This member's log is newer then, or
-            // the invitation by which it joined.
-            StoredIdentity identity = voter.formation.Identity;
-            if (
-                voter.driver is not { Raft: var raft }
-                || (frame.AppliedTerm, frame.AppliedIndex).CompareTo((raft.LastTerm, raft.LastIndex)) <= 0
-                || (frame.AppliedTerm, frame.AppliedIndex).CompareTo((identity.JoinedTerm, identity.JoinedIndex)) <= 0
-            )
-                return;
-            if (from.IsBound)
-                voter.Retire();
-            else
-                voter.problems.Record(
-                    from,
-                    VoterRefusals.RemovedByUnknown(options.Name, from.Name),
-                    mayPass: false,
-                    isRemoval: true
-                );
-        }
+        public void OnRemoved(PeerConnection from, FormationFrame frame) => voter.OnRemovalNotice(from, frame);
 
-        public QuorumMember? FindMember(ulong id) =>
-            voter.Members?.Find(id)
-            ?? (
-                voter.driver?.Raft.FindConfigurationWith(id) is { } older
-                    ? QuorumMembers.Of(older, voter.formation.Identity.Voters).Find(id)
-                    : null
-            );
+        public QuorumMember? FindMember(ulong id) => voter.peers.FindMember(id, voter.Raft);
 
-        public QuorumMember? FindVoter(string name) =>
-            voter.Members?.Find(name) is { IsVoter: true } found ? found : null;
-    }
-
-    /// <summary>An empty item that causes another turn of the loop.</summary>
-    private sealed class Wake(EventLoop loop) : LoopItem
-    {
-        private bool posted;
-
-        public void Post()
-        {
-            if (posted)
-                return;
-            posted = true;
-            loop.Post(this);
-        }
-
-        public override void Run() => posted = false;
+        public QuorumMember? FindVoter(string name) => voter.peers.FindVoter(name);
     }
 }

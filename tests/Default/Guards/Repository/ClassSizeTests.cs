@@ -15,7 +15,6 @@ public sealed partial class ClassSizeTests
     {
         ["Paxtor.Pool.Members.PoolMaster"] = 1111,
         ["Paxtor.Processes.ProcessCell"] = 1707,
-        ["Paxtor.Quorum.Voter.QuorumVoter"] = 1156,
         ["Paxtor.Raft.RaftNode"] = 1536,
     };
 

@@ -5,33 +5,32 @@ using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.Voter;
 
-// The events of the cluster.
-internal sealed partial class QuorumVoter
+/// <summary>Asks the leader for the events of the cluster, and answers such questions as the leader.</summary>
+internal sealed class HistoryExchange(TimeProvider clock, RequestRouter router, Responder responder)
 {
+    /// <summary>The time in which a follower applies what it has missed, before it asks for the events.</summary>
+    private static readonly TimeSpan CatchUpTime = TimeSpan.FromSeconds(1);
+
+    /// <summary>The <see cref="RaftDriver.StatusSince"/> for which this voter has asked for the events.</summary>
+    private long askedFor;
+
     /// <summary>
     /// Asks each new leader once for the events of the cluster. This voter may have been started or cut off, and does
     /// not know them all. Otherwise, the last voter of a rolling restart would have an empty list, and could lead next.
     /// </summary>
-    private void AskForHistory(long now)
+    public void AskNewLeader(RaftDriver driver, long now)
     {
-        if (
-            driver is not { } led
-            || led.StatusSince == historyOf
-            || now - led.StatusSince < clock.ToTimestamp(HistoryDelay)
-            || LeaderConnection is null
-        )
+        bool hasCaughtUp = now - driver.StatusSince >= clock.ToTimestamp(CatchUpTime);
+        if (driver.StatusSince == askedFor || !hasCaughtUp)
             return;
-        historyOf = led.StatusSince;
+        askedFor = driver.StatusSince;
         router.AskForReport();
     }
 
-    /// <summary>Handles the leader's answer to <see cref="RequestRouter.AskForReport"/>.</summary>
-    internal void OnReport(VoterReport report) => History.Merge(report);
-
     /// <summary>Answers a question for the events of the cluster.</summary>
-    private void AnswerReport(in RequestOrigin origin, ReadOnlySpan<byte> request)
+    public void Answer(RaftDriver driver, in RequestOrigin origin, ReadOnlySpan<byte> request)
     {
-        if (!driver!.HasDeadlines)
+        if (!driver.HasDeadlines)
         {
             router.Hold(origin, RequestOperation.Report, request); // for some milliseconds after an election
             return;
