@@ -77,7 +77,7 @@ internal sealed class MembersProcess(PoolNode pool) : IPoolMembers
     private void Remove(PoolMemberInfo member)
     {
         if (pool.Control is { } control)
-            control.Strike(member.Node, member.Incarnation);
+            control.RemoveMember(member.Node, member.Incarnation);
         else
             pool.Roster.Remove(member);
     }

@@ -1,63 +1,71 @@
-using System.Collections.Concurrent;
-using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
+using Paxtor.Pool.Files;
 using Paxtor.Pool.Jobs;
 using Paxtor.Pool.Workers;
 using Paxtor.Pools;
+using Paxtor.Transport;
 
 namespace Paxtor.Pool.Members;
 
-/// <summary>The master of a pool: its node, the lifelines, and the workers that it started.</summary>
+/// <summary>The master of a pool: starts its parts, or takes over from another master, and shuts them down.</summary>
+/// <remarks>
+/// With <see cref="PoolOptions.MasterFailover"/>, two standbys vote with the master in the pool's network. When it is
+/// lost, one of them gets its <see cref="MasterSeat"/>, and continues from its <see cref="MasterRecord"/>.
+/// </remarks>
 internal sealed partial class PoolMaster
 {
-    /// <summary>
-    /// The time that workers have to leave in order. After it they are killed, or their lifeline is closed.
-    /// </summary>
-    private static readonly TimeSpan LeaveTime = PoolNode.StopTimeout * 2 + TimeSpan.FromSeconds(1);
+    /// <summary>The incarnation of a worker that does not run.</summary>
+    private const long Missing = -1;
 
-    /// <summary>The pause before a master without a connection to a worker's shell tries again.</summary>
-    private static readonly TimeSpan WatchPause = TimeSpan.FromSeconds(5);
-
-    private readonly Lock gate = new();
     private readonly PoolOptions options;
     private readonly string here;
-    private readonly WorkerStarter starter;
     private readonly ILogger log;
-
-    /// <summary>Nodes that are being started or attached, each with the incarnation that it will have.</summary>
-    private readonly Dictionary<string, long> expected = new(StringComparer.Ordinal);
-
-    private readonly ConcurrentDictionary<(string Node, long Incarnation), ShellProcess> workers = new();
-    private readonly ConcurrentDictionary<(string Node, long Incarnation), TaskCompletionSource> leaving = new();
-    private readonly HashSet<Task> starts = [];
-    private readonly Dictionary<string, Task<WorkerStart>> starting = new(StringComparer.Ordinal);
-    private readonly CancellationTokenSource stopping = new();
+    private readonly MasterLifetime lifetime;
+    private readonly WorkerStarter starter;
+    private readonly WantedWorkers wanted;
+    private readonly Admissions admissions;
+    private readonly MemberDrains drains;
+    private readonly NodeAttacher attacher;
+    private readonly MemberExits exits;
+    private readonly WorkerLauncher launcher;
     private readonly LostWorkers lost;
+    private readonly Standbys standbys;
     private readonly TaskCompletionSource stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>The tasks that start or restart workers, which the shutdown waits for.</summary>
+    private readonly HashSet<Task> starts = [];
+
+    /// <summary>The hosts that the pool was started with.</summary>
+    private IReadOnlyList<PoolHost> hosts = [];
+
     private JoinCredentials? credentials;
     private LifelineServer? lifelines;
     private JobPool? pool;
-    private JobDispatcher? jobs;
-    private Task? stop;
-    private long incarnations;
+    private MasterSeat? seat;
 
     private PoolMaster(PoolOptions options, string here, PoolNode node, ILogger log)
     {
         this.options = options;
         this.here = here;
-        starter = new WorkerStarter(options);
         this.log = log;
         Node = node;
+        lifetime = new MasterLifetime(options.Name);
+        starter = new WorkerStarter(options);
         wanted = new WantedWorkers(here);
-        lost = new LostWorkers(node, StartWorkerAsync, IsDrained, log, stopping.Token);
-        standbys = new Standbys(node, options, here, KnownHosts, StartWorkerAsync, stopping.Token);
+        admissions = new Admissions(node, options, lifetime, wanted);
+        drains = new MemberDrains(node, options, lifetime, admissions, log);
+        attacher = new NodeAttacher(options, lifetime, admissions, () => Credentials);
+        exits = new MemberExits(node, options, lifetime, admissions, starter, log);
+        launcher = new(node, options, lifetime, admissions, wanted, starter, attacher, exits, () => Credentials, log);
+        lost = new LostWorkers(node, launcher.StartAsync, drains.IsDrained, log, lifetime.Stopping);
+        standbys = new Standbys(node, options, here, KnownHosts, launcher.StartAsync, lifetime.Stopping);
     }
 
     public PoolNode Node { get; }
 
     /// <summary>Whether the pool stops, or has stopped.</summary>
-    public bool IsStopping => stopping.IsCancellationRequested;
+    public bool IsStopping => lifetime.Stopping.IsCancellationRequested;
 
     /// <summary>The number of workers that were lost.</summary>
     public long LostCount => lost.Count;
@@ -116,13 +124,11 @@ internal sealed partial class PoolMaster
     public static bool IsForThisMachine(PoolOptions options, string here) =>
         options.Host is null && options.Node is null && here == "localhost";
 
-    /// <summary>Lets workers join. The parts of the pool run on the node.</summary>
-    /// <param name="owned">Disposed of with the pool, before the node.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <summary>Lets workers join. <paramref name="owned"/> is disposed with the pool, before the node.</summary>
     public async Task OpenAsync(JobPool owned, CancellationToken cancellationToken)
     {
         pool = owned;
-        jobs = owned.Jobs;
+        drains.Jobs = owned.Jobs;
         RunningPools.Add(owned.View);
         await Node.BeControlledAsync(this, cancellationToken).ConfigureAwait(false);
         await Node.OpenAsync(cancellationToken).ConfigureAwait(false);
@@ -134,10 +140,9 @@ internal sealed partial class PoolMaster
     /// <exception cref="PoolException">The pool is stopping.</exception>
     public WorkerStarts StartWorkers(IReadOnlyList<PoolHost> hosts, CancellationToken cancellationToken)
     {
-        lock (gate)
+        lock (lifetime.Gate)
         {
-            if (stop is not null)
-                throw new PoolException($"The pool {options.Name} is stopping.");
+            lifetime.ThrowIfClosed();
             WorkerStarts begun = new(
                 WorkerLocation.Of(hosts, options.Name, here),
                 StartAndKeepAsync,
@@ -151,10 +156,11 @@ internal sealed partial class PoolMaster
 
         async Task<WorkerStart> StartAndKeepAsync(WorkerLocation location)
         {
-            WorkerStart result = await StartWorkerAsync(location, cancellationToken).ConfigureAwait(false);
+            WorkerStart result = await launcher.StartAsync(location, cancellationToken).ConfigureAwait(false);
             if (result.Incarnation > 0)
-                Keep(location, result.Incarnation);
-            if (result.Failure is not { } failure)
+                RestartWhenLost(location, result.Incarnation);
+            PoolStartFailure? failure = result.Failure;
+            if (failure is null)
                 return result;
             if (IsStopping)
                 failure = failure with { Reason = "It was not ready yet when the pool stopped." };
@@ -163,336 +169,236 @@ internal sealed partial class PoolMaster
         }
     }
 
-    /// <summary>Makes a node a member.</summary>
-    /// <returns>The reason of a refusal. Null if the node is a member now.</returns>
-    public string? Admit(PoolMemberInfo member)
+    private void RestartWhenLost(WorkerLocation location, long incarnation)
     {
-        // In one step with the check: an abandoned start first removes the node's name from those expected, and then
-        // the node from the table.
-        lock (gate)
+        lock (lifetime.Gate)
         {
-            if (stop is not null)
-                return $"The pool {options.Name} is stopping.";
-            if (returning.Remove(member))
-                return null;
-            if (!expected.TryGetValue(member.Node, out long incarnation) || incarnation != member.Incarnation)
-                return $"The master does not expect {member.Node}: its start was abandoned.";
-            wanted.Join(member.Node);
-            return Node.Roster.Add(member)
-                ? null
-                : $"The pool {options.Name} already has a member named {member.Node}.";
-        }
-    }
-
-    /// <summary>Starts a worker again when it is lost.</summary>
-    private void Keep(WorkerLocation location, long incarnation)
-    {
-        lock (gate)
-        {
-            if (stop is null)
+            if (!lifetime.IsClosed)
                 starts.Add(lost.KeepAsync(location, incarnation));
         }
     }
 
-    /// <summary>Starts a worker. If it is being started, waits for that start.</summary>
-    private async Task<WorkerStart> StartWorkerAsync(WorkerLocation location, CancellationToken cancellationToken)
-    {
-        Task<WorkerStart>? start;
-        bool isOwn;
-        lock (gate)
-        {
-            isOwn = !starting.TryGetValue(location.Node, out start);
-            if (isOwn)
-                starting.Add(location.Node, start = StartNewAsync(location, cancellationToken));
-        }
+    // The requests of members and lifelines.
 
-        if (!isOwn)
-            return await start!.ConfigureAwait(false) with { Incarnation = 0 };
-        try
-        {
-            return await start!.ConfigureAwait(false);
-        }
-        finally
-        {
-            lock (gate)
-                starting.Remove(location.Node);
-        }
-    }
+    /// <inheritdoc cref="Admissions.Admit"/>
+    public string? Admit(PoolMemberInfo member) => admissions.Admit(member);
 
-    private async Task<WorkerStart> StartNewAsync(WorkerLocation location, CancellationToken cancellationToken)
-    {
-        // Continues on another thread, because the caller holds the gate.
-        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        if (Find(location.Node) is { } member)
-            return member.IsDraining
-                ? NotStarted(location, "It is being drained. Start it again when it has left the pool.")
-                : default;
-        if (await TakeInAsync(location, cancellationToken).ConfigureAwait(false) is { } taken)
-            return taken;
-        if (Credentials.IsLoopbackOnly && !location.IsHere)
-            return NotStarted(
-                location,
-                "The pool was started for this machine only. Set PoolOptions.Host to a name that others can reach."
-            );
-        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(
-            cancellationToken,
-            stopping.Token
-        );
-        limit.CancelAfter(options.StartTimeout);
-        if (Expect(location.Node) is not { } incarnation)
-            return NotStarted(
-                location,
-                stopping.IsCancellationRequested
-                    ? "The pool is stopping."
-                    : "A node with the same name is being attached."
-            );
-        // A worker that was removed and hangs still has its connection. Another node with its name would be refused
-        // until the network has noticed.
-        await Node.Node.DisconnectAsync(location.Node).ConfigureAwait(false);
-        wanted.BeginStart(location);
-        Task joined = Node.Table.WhenAsync(location.Node, incarnation, isMember: true, limit.Token);
-        (ShellProcess? shell, PoolStartFailure? failure) = await starter
-            .StartAsync(location, Credentials with { Incarnation = incarnation }, joined, limit.Token)
-            .ConfigureAwait(false);
-        lock (gate)
-            expected.Remove(location.Node);
-        wanted.EndStart(location.Node, failed: shell is null);
-#pragma warning disable VSTHRD103 // Nothing that is registered there takes long.
-        limit.Cancel();
-#pragma warning restore VSTHRD103
-        await joined.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (shell is null)
-        {
-            // It may have joined in the moment in which its start was abandoned.
-            Strike(location.Node, incarnation);
-            LogFailed(log, location.Node, location.Host, failure!.Reason);
-            return new WorkerStart(0, failure);
-        }
+    /// <inheritdoc cref="Admissions.RemoveMember"/>
+    public void RemoveMember(string node, long incarnation) => admissions.RemoveMember(node, incarnation);
 
-        LogStarted(log, location.Node, location.Host);
-        workers[(location.Node, incarnation)] = shell;
-        _ = WatchAsync(location, incarnation, shell);
-        return new WorkerStart(incarnation, null);
-    }
+    /// <inheritdoc cref="MemberDrains.Drain"/>
+    public void Drain(string node, long asked = 0) => drains.Drain(node, asked);
 
-    private static WorkerStart NotStarted(WorkerLocation location, string reason) =>
-        new(0, new PoolStartFailure(location.Host, location.Node, reason, null, []));
-
-    /// <summary>Waits for the end of a worker's shell, which reports the worker's end.</summary>
-    private async Task WatchAsync(WorkerLocation location, long incarnation, ShellProcess shell)
-    {
-        await shell.Ended.ConfigureAwait(false);
-        WorkerEnd? end = shell.WorkerEnd;
-        // Without the report, a remote shell has only lost its connection, and the worker goes on. A shell on this
-        // machine was killed, and has not killed the child processes of the worker.
-        if (end is not null || location.IsHere)
-        {
-            Strike(location.Node, incarnation);
-            if (end is not null || WorkerProcessTree.Kill(shell.Id!))
-                Node.Ends.End(location.Node, incarnation, end);
-            OnLifelineEnded(location.Node, incarnation);
-        }
-        else if (
-            Node
-                .Members.Concat(Node.Ends.Awaited)
-                .FirstOrDefault(m => m.Node == location.Node && m.Incarnation == incarnation) is
-            { } worker
-        )
-        {
-            _ = WatchAgainAsync(location, worker);
-        }
-
-        workers.TryRemove((location.Node, incarnation), out _);
-        await shell.DisposeAsync().ConfigureAwait(false);
-    }
-
-    /// <summary>
-    /// Waits for the end of a worker whose shell has no connection to this master. Returns when the end is known, or
-    /// the pool stops.
-    /// </summary>
-    private async Task WatchAgainAsync(WorkerLocation location, PoolMemberInfo worker)
-    {
-        if (worker.WorkerId.Length == 0)
-            return;
-        // Also completes, with an error, when the pool stops.
-        Task known = Node.WhenEndedAsync(worker.Node, worker.Incarnation, stopping.Token);
-        while (!known.IsCompleted)
-        {
-            try
-            {
-                ShellProcess shell = starter.WatchEnd(location, worker.WorkerId);
-                await using (shell.ConfigureAwait(false))
-                {
-                    await Task.WhenAny(shell.Ended, known).ConfigureAwait(false);
-                    if (shell.Ended.IsCompleted && shell.WorkerEnd is { } end)
-                    {
-                        Node.Ends.End(worker.Node, worker.Incarnation, end);
-                        Strike(worker.Node, worker.Incarnation);
-                    }
-                }
-            }
-            catch (PoolException e)
-            {
-                LogUnwatched(log, worker.Node, e.Message);
-            }
-
-            await Task.WhenAny(known, Task.Delay(WatchPause, Node.Time, CancellationToken.None)).ConfigureAwait(false);
-        }
-
-        await known.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-    }
-
-    private PoolMemberInfo? Find(string node) => Node.Roster.Now.FirstOrDefault(m => m.Node == node);
-
-    /// <summary>
-    /// Lets a node join under this name, and returns its new incarnation. Null if a node with this name is expected
-    /// already, or if the pool is stopping.
-    /// </summary>
-    private long? Expect(string node)
-    {
-        lock (gate)
-        {
-            if (stop is not null || !expected.TryAdd(node, incarnations + 1))
-                return null;
-            return ++incarnations;
-        }
-    }
+    /// <inheritdoc cref="NodeAttacher.AttachAsync"/>
+    public Task<AttachResult> AttachAsync(string node, CancellationToken cancellationToken) =>
+        attacher.AttachAsync(node, cancellationToken);
 
     /// <summary>Whether a node is a member, or is being started. Null if this node is not the master now.</summary>
     public bool? IsKept(string node, long incarnation)
     {
-        if (options.MasterFailover && seat is not { IsHeld: true })
-            return null;
-        lock (gate)
-        {
-            if (returning.Count > 0)
-                answered.Add((node, incarnation));
-            if (expected.TryGetValue(node, out long awaited) && awaited == incarnation)
-                return true;
-        }
-
-        // By the list that was announced: a master that can announce nothing must end no worker.
-        return Node.Members.Any(m => m.Node == node && m.Incarnation == incarnation);
+        bool isMaster = !options.MasterFailover || seat?.IsHeld == true;
+        return isMaster ? admissions.IsKept(node, incarnation) : null;
     }
 
-    /// <summary>Removes a member from the pool, if it is one.</summary>
-    public void Strike(string node, long incarnation)
-    {
-        lock (gate)
-        {
-            if (Find(node) is not { } member || member.Incarnation != incarnation)
-                return;
-            // It was in the record until now, so that the next master would watch for its end.
-            if (member.IsDraining)
-                wanted.Remove(node);
-            Node.Roster.Remove(member);
-        }
-    }
+    /// <inheritdoc cref="MemberExits.OnLifelineEnded"/>
+    public void OnLifelineEnded(string node, long incarnation) => exits.OnLifelineEnded(node, incarnation);
 
-    /// <summary>Records that the lifeline of a node has ended.</summary>
-    public void OnLifelineEnded(string node, long incarnation)
-    {
-        if (leaving.TryGetValue((node, incarnation), out TaskCompletionSource? gone))
-            gone.TrySetResult();
-    }
+    /// <summary>Opens the port for lifelines, on the master or a standby.</summary>
+    public static LifelineServer ServeLifelines(
+        PoolNode node,
+        JoinCredentials credentials,
+        Func<string, long, bool?> isKept,
+        Action<string, long> ended,
+        ILogger log
+    ) =>
+        new(
+            node.Node.LocalEndPoint!.Address,
+            new LifelineSecurity(credentials.OpenSecurity(), node.Name, node.Time),
+            node.Limits.MasterGrace,
+            isKept,
+            ended,
+            log
+        );
 
-    // Nodes of the application's cluster.
+    // Failover.
 
-    /// <summary>See <see cref="IPool.AttachAsync"/>.</summary>
-    public async Task<AttachResult> AttachAsync(string node, CancellationToken cancellationToken)
-    {
-        if (Find(node) is not null || node == options.Node?.Name)
-            return AttachResult.AlreadyAttached;
-        if (options.Node is not { } own)
-            throw new PoolException(
-                term > 0
-                    ? $"{node} cannot be attached: the master that started the pool {options.Name} is lost, and only that could reach the application's cluster."
-                    : $"{node} cannot be attached: the pool {options.Name} was started without a node of the application's cluster (PoolOptions.Node)."
-            );
-        if (!Pid.IsNodeName(node))
-            throw new PoolException($"'{node}' is not a valid node name: expected name@host.");
-        // If two callers attach one node at once, the second one gets this error.
-        if (Expect(node) is not { } incarnation)
-            throw new PoolException(
-                stop is null ? $"{node} is being attached by another caller." : $"The pool {options.Name} is stopping."
-            );
-        try
-        {
-            await AttachAsync(
-                    own.Processes,
-                    node,
-                    new WorkerSettings(node, credentials! with { Incarnation = incarnation }).Write(),
-                    cancellationToken
-                )
-                .ConfigureAwait(false);
-            return AttachResult.Attached;
-        }
-        finally
-        {
-            lock (gate)
-                expected.Remove(node);
-        }
-    }
+    /// <summary>
+    /// Returns when the pool can go on without this master, or when that takes longer. The result says why it does.
+    /// </summary>
+    public Task<IReadOnlyList<PoolStartFailure>> WhenGuardedAsync(CancellationToken cancellationToken) =>
+        standbys.WhenStartedAsync(cancellationToken);
 
-    /// <summary>Starts the member's process on the node. It has started when the node has joined.</summary>
-    private async Task AttachAsync(
-        IProcesses processes,
-        string node,
-        string settings,
+    /// <summary>Makes a standby the master, with the node, jobs and credentials that it has joined with.</summary>
+    /// <returns>Null if the pool has stopped, or has removed this node.</returns>
+    public static async Task<PoolMaster?> TakeOverAsync(
+        MasterSeat seat,
+        PoolNode node,
+        JobPool jobs,
+        JoinCredentials credentials,
         CancellationToken cancellationToken
     )
     {
-        StartOptions there = new() { Node = node, Timeout = options.StartTimeout };
-        Task StartAsync(ProcessSpec spec) => processes.StartAsync(spec, there, cancellationToken);
-        try
+        MasterRecord? next = await ClaimRecordAsync(seat, node).ConfigureAwait(false);
+        if (next is null)
         {
-            try
-            {
-                await StartAsync(ProcessSpec.For<AttachedMember>(settings)).ConfigureAwait(false);
-            }
-            catch (ContractException)
-            {
-                await StartAsync(ProcessSpec.For<CodeAcceptingMember>(settings)).ConfigureAwait(false);
-            }
+            await seat.LeaveAsync().ConfigureAwait(false);
+            return null;
         }
-        catch (ContractException e)
+
+        next.Options.MasterGrace = node.Limits.MasterGrace;
+        string host = NodeName.HostOf(node.Name);
+        PoolMaster master = new(next.Options, host, node, node.Loggers.CreateLogger("Paxtor.Pool"))
         {
-            throw new PoolException(
-                $"{node} cannot be attached: it was started without AddPaxtorPoolMember or PaxtorOptions.AddPoolMember.",
-                e
+            credentials = credentials with
+            {
+                Master = node.Name,
+                Endpoint = PoolNode.EndpointOf(node.Node, host),
+                LifelinePort = node.LifelinePort,
+            },
+        };
+        await master.BeginTermAsync(seat, next, jobs, cancellationToken).ConfigureAwait(false);
+        return master;
+    }
+
+    /// <summary>Writes the record that names a standby as the master.</summary>
+    /// <returns>Null if the last record does not have the standby as a member.</returns>
+    private static async Task<MasterRecord?> ClaimRecordAsync(MasterSeat seat, PoolNode node)
+    {
+        // A late write of the previous master makes this one fail. The seat then has the newer record.
+        while (true)
+        {
+            MasterRecord? last = seat.Found;
+            PoolMemberInfo? self = last?.Members.FirstOrDefault(m =>
+                m.Node == node.Name && m.Incarnation == node.Incarnation
             );
+            if (last is null || self is null)
+                return null;
+            MasterRecord next = last with
+            {
+                Term = last.Term + 1,
+                Master = node.Name,
+                Members = [self, .. last.Members.Where(m => m != self && m.Node != last.Master)],
+            };
+            bool isWritten = await seat.TryWriteAsync(next).ConfigureAwait(false);
+            if (isWritten)
+                return next;
         }
-        catch (Exception e) when (e is ProcessException or TimeoutException)
+    }
+
+    private async Task BeginTermAsync(
+        MasterSeat taken,
+        MasterRecord record,
+        JobPool parts,
+        CancellationToken cancellationToken
+    )
+    {
+        LogTakesOver(log, Node.Name, options.Name);
+        drains.Jobs = parts.Jobs;
+        admissions.Inherit(record);
+        Node.Table.Replace(record.Members);
+        Node.Follow(Node.Name);
+        // Members can ask to join from here on. They wait until the node is open.
+        await Node.BeginRosterAsync(cancellationToken).ConfigureAwait(false);
+        // Hold writes the record at once. Without these workers in it, the next master would not start them again.
+        lock (lifetime.Gate)
         {
-            throw new PoolException($"{node} cannot be attached: {e.Message}", e);
+            wanted.Inherit(record);
+            drains.Inherit(record);
         }
+
+        Hold(taken);
+        await Node.BeControlledAsync(this, cancellationToken).ConfigureAwait(false);
+        Node.Services.Add(new FileRoot(null, 0));
+        await parts.StartMasterProcessesAsync(cancellationToken).ConfigureAwait(false);
+        await Node.OpenAsync(cancellationToken).ConfigureAwait(false);
+        foreach ((string worker, PoolHost host) in record.Workers)
+        {
+            WorkerLocation location = new(host, worker, WorkerLocation.IsThisMachine(host.Name));
+            RestartWhenLost(location, record.Members.FirstOrDefault(m => m.Node == worker)?.Incarnation ?? Missing);
+            // Also of those that the master before has removed, and whose ends this node does not know.
+            foreach (PoolMemberInfo member in record.Members.Concat(Node.Ends.Awaited).Where(m => m.Node == worker))
+                _ = exits.WatchAgainAsync(location, member);
+        }
+
+        drains.Resume(record);
+        _ = standbys.KeepAsync();
+        _ = admissions.RemoveMissingAsync();
+        _ = StopWhenIdleAsync(parts.Jobs);
+    }
+
+    /// <summary>Begins to be the master, until the seat is lost.</summary>
+    private void Hold(MasterSeat taken)
+    {
+        seat = taken;
+        _ = PublishAsync(taken);
     }
 
     /// <summary>
-    /// Attaches a node of the application's cluster that has the name of a worker. Null if there is none.
+    /// Announces each change of the members as soon as the next master would know it, until the seat is lost.
     /// </summary>
-    private async Task<WorkerStart?> TakeInAsync(WorkerLocation location, CancellationToken cancellationToken)
+    private async Task PublishAsync(MasterSeat taken)
     {
-        if (options.Node?.Processes.Members.Any(m => m.Name == location.Node) != true)
-            return null;
+        string reason = "another member has taken over.";
         try
         {
-            await AttachAsync(location.Node, cancellationToken).ConfigureAwait(false);
-            return default(WorkerStart);
+            while (true)
+            {
+                (IReadOnlyList<PoolMemberInfo> members, Task changed) = Node.Roster.Read();
+                if (!await taken.TryWriteAsync(RecordOf(members)).ConfigureAwait(false))
+                    break;
+                Node.Table.Replace(members);
+                await changed.WaitAsync(taken.Lost).ConfigureAwait(false);
+            }
         }
-        catch (PoolException e)
+        catch (OperationCanceledException)
         {
-            return NotStarted(location, $"It is already running. {e.Message}");
+            reason = "it was paused, or had no contact with the standbys.";
+        }
+#pragma warning disable CA1031 // A master whose members do not hear of changes must not go on.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            reason = e.Message;
+        }
+
+        // Does nothing if the pool has stopped, which has ended this method.
+        _ = lifetime.CloseAsync(() => AbdicateAsync(reason));
+    }
+
+    private MasterRecord RecordOf(IReadOnlyList<PoolMemberInfo> members)
+    {
+        lock (lifetime.Gate)
+        {
+            return new MasterRecord
+            {
+                Term = admissions.Term,
+                Master = Node.Name,
+                Members = members,
+                Workers = wanted.Read(),
+                Options = options,
+            };
         }
     }
 
-    // The end of the pool.
+    /// <summary>The hosts on which standbys may run: those of the workers, and those of the pool's start.</summary>
+    private PoolHost[] KnownHosts() => [.. wanted.Read().Values, .. hosts];
+
+    // The shutdown.
 
     /// <summary>Stops the pool. Repeated calls return the same task.</summary>
-    public Task StopAsync()
+    public Task StopAsync() => lifetime.CloseAsync(EndAsync);
+
+    /// <summary>
+    /// Stops the pool when no job runs and no node is attached. The program that has started it is gone, so nothing
+    /// else would stop it.
+    /// </summary>
+    private async Task StopWhenIdleAsync(JobDispatcher jobs)
     {
-        lock (gate)
-            return stop ??= Task.Run(EndAsync);
+        bool isIdle = await new IdleDetector(Node, jobs, lifetime.Stopping).WaitAsync().ConfigureAwait(false);
+        if (!isIdle)
+            return;
+        LogIdle(log, options.Name);
+        await StopAsync().ConfigureAwait(false);
     }
 
     private async Task EndAsync()
@@ -500,21 +406,7 @@ internal sealed partial class PoolMaster
         try
         {
             await AbandonStartsAsync().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            PoolMemberInfo[] others = [.. Node.Members.Where(m => m.Node != Node.Name)];
-            Task[] gone =
-            [
-                .. others.Select(m =>
-                    leaving
-                        .GetOrAdd((m.Node, m.Incarnation), static _ => new TaskCompletionSource(
-                            TaskCreationOptions.RunContinuationsAsynchronously
-                        ))
-                        .Task
-                ),
-            ];
-            Node.Roster.Replace([.. Node.Roster.Now.Where(m => m.Node == Node.Name)]);
-            await WithinAsync(Task.WhenAll(gone), LeaveTime).ConfigureAwait(false);
-            foreach (ShellProcess shell in workers.Values)
-                await WorkerStarter.EndAsync(shell).ConfigureAwait(false);
+            await exits.DismissAllAsync().ConfigureAwait(false);
         }
         finally
         {
@@ -524,14 +416,26 @@ internal sealed partial class PoolMaster
         }
     }
 
+    /// <summary>
+    /// Stops this node's part in the pool, because another member is the master, or will be. The workers go on.
+    /// </summary>
+    private async Task AbdicateAsync(string reason)
+    {
+        LogAbdicates(log, Node.Name, options.Name, reason);
+        Task abandoned = AbandonStartsAsync();
+        lifelines?.Dispose();
+        await abandoned
+            .WaitAsync(MemberExits.LeaveTime, Node.Time)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await CloseAsync().ConfigureAwait(false);
+    }
+
     /// <summary>Await it before the process exits: a shell is suspended while its tree is being killed.</summary>
     private Task AbandonStartsAsync()
     {
-#pragma warning disable VSTHRD103, CA1849, MA0042 // Nothing that is registered there takes long.
-        stopping.Cancel();
-#pragma warning restore VSTHRD103, CA1849, MA0042
-        lock (gate)
-            return Task.WhenAll([.. starts, .. starting.Values]);
+        lifetime.CancelWork();
+        lock (lifetime.Gate)
+            return Task.WhenAll([.. starts, .. launcher.StartsInProgress()]);
     }
 
     // If something throws, such as a service of the application, the rest is closed all the same.
@@ -558,36 +462,25 @@ internal sealed partial class PoolMaster
         }
     }
 
-    private async Task WithinAsync(Task task, TimeSpan limit)
-    {
-        try
-        {
-            await task.WaitAsync(limit, Node.Time).ConfigureAwait(false);
-        }
-        catch (TimeoutException)
-        {
-            LogSlow(log, options.Name, limit);
-        }
-    }
-
-    [LoggerMessage(EventId = 520, Level = LogLevel.Information, Message = "The worker {Node} is running on {Host}.")]
-    private static partial void LogStarted(ILogger log, string node, string host);
+    [LoggerMessage(
+        EventId = 530,
+        Level = LogLevel.Warning,
+        Message = "The master of pool {Pool} was lost; {Node} is taking over."
+    )]
+    private static partial void LogTakesOver(ILogger log, string node, string pool);
 
     [LoggerMessage(
-        EventId = 521,
+        EventId = 531,
         Level = LogLevel.Warning,
-        Message = "The worker {Node} could not be started on {Host}: {Reason}"
+        Message = "{Node} is no longer the master of pool {Pool}: {Reason} The workers continue with the next master."
     )]
-    private static partial void LogFailed(ILogger log, string node, string host, string reason);
-
-    [LoggerMessage(EventId = 525, Level = LogLevel.Debug, Message = "Cannot watch worker {Node} for exit: {Reason}")]
-    private static partial void LogUnwatched(ILogger log, string node, string reason);
+    private static partial void LogAbdicates(ILogger log, string node, string pool, string reason);
 
     [LoggerMessage(
-        EventId = 522,
-        Level = LogLevel.Warning,
-        Message = "Not all workers of pool {Pool} exited within {Limit}. Local workers are being killed; the others "
-            + "exit when their lifeline is closed."
+        EventId = 532,
+        Level = LogLevel.Information,
+        Message = "The pool {Pool} is stopping: its original master is lost, no job is running, "
+            + "and no node is attached."
     )]
-    private static partial void LogSlow(ILogger log, string pool, TimeSpan limit);
+    private static partial void LogIdle(ILogger log, string pool);
 }
