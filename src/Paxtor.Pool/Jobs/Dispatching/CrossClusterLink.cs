@@ -32,12 +32,12 @@ internal sealed class CrossClusterLink : CrossClusterLinkEnd
     {
         this.caller = caller;
         (linkProcess, linkProcessStart) = pool.Reserve(ProcessSpec.For<CrossClusterLinkProcess>());
-        linkProcess.TryAddMonitor(
+        linkProcess.Monitors.TryAddIncoming(
             new IncomingMonitorKey(pool.NodePid, pool.NextReference()),
             new LinkProcessMonitor(this)
         );
         // Until the job has a pid, the caller is linked with the pid of the link process.
-        if (!caller.TryLinkCrossCluster(linkProcess.Pid, this))
+        if (!caller.LinkTable.TryLinkCrossCluster(linkProcess.Pid, this))
             callerEnd = ExitReason.NoProcess;
     }
 
@@ -81,7 +81,7 @@ internal sealed class CrossClusterLink : CrossClusterLinkEnd
                 return;
             }
 
-            caller.SetCrossClusterPid(linkProcess.Pid, pid);
+            caller.LinkTable.SetCrossClusterPid(linkProcess.Pid, pid);
             if (early is { } exit)
                 OnJobExit(exit.From, exit.Reason);
             if (hasLinkProcessEnded)
@@ -98,7 +98,7 @@ internal sealed class CrossClusterLink : CrossClusterLinkEnd
     /// <summary>Reports that the job did not start. The caller gets only the exception.</summary>
     public void Fail()
     {
-        caller.ForgetCrossClusterLink(linkProcess.Pid);
+        caller.LinkTable.ForgetCrossClusterLink(linkProcess.Pid);
         linkProcess.RequestExit(ExitReason.Normal);
     }
 
@@ -135,7 +135,7 @@ internal sealed class CrossClusterLink : CrossClusterLinkEnd
                 early = (from, reason);
             else if (job != from)
                 return;
-            else if (linkProcess.HasLinkOrItsExit(from))
+            else if (linkProcess.LinkTable.HasLinkOrItsExit(from))
                 caller.OnExitRequest(from, reason);
             else
                 NotifyCaller(reason);
@@ -149,9 +149,9 @@ internal sealed class CrossClusterLink : CrossClusterLinkEnd
     {
         lock (gate)
         {
-            if (isOver || job is not { } pid || linkProcess.HasLinkOrItsExit(pid))
+            if (isOver || job is not { } pid || linkProcess.LinkTable.HasLinkOrItsExit(pid))
                 return;
-            caller.ForgetCrossClusterLink(pid);
+            caller.LinkTable.ForgetCrossClusterLink(pid);
             End();
         }
     }
@@ -170,7 +170,7 @@ internal sealed class CrossClusterLink : CrossClusterLinkEnd
     {
         if (isOver)
             return;
-        caller.OnLinkExit(job!.Value, reason);
+        caller.LinkTable.OnLinkExit(job!.Value, reason);
         End();
     }
 

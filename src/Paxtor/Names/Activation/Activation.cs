@@ -207,16 +207,8 @@ internal class Activation(NameHost host, StartNameRequest request) : SessionReso
         if (lostSource is not null)
             host.Runtime.Cancel(lostSource);
         // These are queued too. But Npgsql's callbacks block, and a few dozen would starve the thread pool.
-        if (!IsInGrace || cell is null)
-            return;
-        ProcessExtras extras;
-        HandlerToken[] handlers;
-        lock (cell)
-            (extras, handlers) = (cell.Extras, cell.Extras.Tokens);
-        foreach (HandlerToken handler in handlers.Where(static h => h.Token.IsCancellationRequested))
-            handler.Execute();
-        if (extras.Stopping is { IsCancellationRequested: true } stopping)
-            host.Runtime.Cancel(stopping);
+        if (IsInGrace)
+            cell?.RunCancelCallbacks();
     }
 
     private bool IsInGrace => session is { IsLost: true, GraceTicks: > 0 } && MustEndNode;

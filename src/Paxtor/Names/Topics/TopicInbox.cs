@@ -201,7 +201,7 @@ internal sealed class TopicInbox<T>(TopicFeeds<T> feeds, ProcessCell actor, Lock
                     .ConfigureAwait(OwnContext.IsCurrent);
                 trace?.End();
                 // It may have returned early because of its token.
-                return !token.IsCancellationRequested || cell.Extras.HasChosenExit;
+                return !token.IsCancellationRequested || cell.HasChosenExit;
             }
 #pragma warning disable CA1031 // The actor exits with it, before it can be given the next message.
             catch (Exception e)

@@ -128,7 +128,11 @@ internal sealed class Interleaver(ProcessCell cell)
             if (runningBytes < MaxRunningBytes)
                 (next, room) = (room, null);
             if (IsEmpty && drained is not null)
-                (all, drained, cell.Extras.IsFinishing) = (drained, null, false);
+            {
+                all = drained;
+                drained = null;
+                cell.Ending.OnMethodsReturned();
+            }
         }
 
         back?.SetResult();
@@ -144,7 +148,7 @@ internal sealed class Interleaver(ProcessCell cell)
             ICallMessage message = (ICallMessage)call.Message;
             // A read cannot prolong the exit while a handler of the mailbox runs, but it must not begin cancelled.
             bool isHarmless =
-                cell.Extras.IsFinishing
+                cell.Ending.IsFinishing
                 && message.Method.Interleaves
                 && cell.Current is not (null or MailboxSentinel)
                 && (!message.Method.TakesToken || cell.MayFinishHandler(cell.ExitReason!));
@@ -212,7 +216,7 @@ internal sealed class Interleaver(ProcessCell cell)
         lock (cell)
         {
             if (IsEmpty)
-                cell.Extras.IsFinishing = false;
+                cell.Ending.OnMethodsReturned();
             else
                 rest = (drained = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
             if (chains is not null && !IsEmpty)
@@ -236,7 +240,7 @@ internal sealed class Interleaver(ProcessCell cell)
         lock (cell)
         {
             foreach (InterleavedCall call in deferred ?? [])
-                (call.Message.Next, cell.Extras.Unserved) = (cell.Extras.Unserved, call.Message);
+                cell.Ending.AddUnserved(call.Message);
             (deferred, cell.Origin.DelaysExit) = (null, false);
         }
     }

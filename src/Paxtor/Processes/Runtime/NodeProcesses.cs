@@ -103,7 +103,7 @@ internal sealed class NodeProcesses(ProcessRuntime runtime, ProcessCell? self) :
                 $"{pid} is not an actor on this node, {runtime.Node}: register the name on the actor's own node.",
                 nameof(pid)
             );
-        return runtime.Find(pid)?.TryTakeName(name, out _) ?? false;
+        return runtime.Find(pid)?.Resources.TryTakeName(name, out _) ?? false;
     }
 
     public bool Unregister(string name)
@@ -122,7 +122,7 @@ internal sealed class NodeProcesses(ProcessRuntime runtime, ProcessCell? self) :
     )
     {
         Pid? started = null;
-        starter.BeginLinkedStart();
+        starter.LinkTable.BeginLinkedStart();
         try
         {
             started = await runtime
@@ -132,7 +132,7 @@ internal sealed class NodeProcesses(ProcessRuntime runtime, ProcessCell? self) :
         }
         finally
         {
-            starter.EndLinkedStart(started);
+            starter.LinkTable.EndLinkedStart(started);
         }
     }
 

@@ -1,24 +1,20 @@
 using System.Runtime.CompilerServices;
-using Microsoft.Extensions.DependencyInjection;
 using Paxtor.Locks;
 using Paxtor.State;
 
 namespace Paxtor.Processes;
 
 /// <summary>
-/// Runs one process: its mailbox, its turns and its object. It is also the process's work item and its
-/// <see cref="ProcessContext"/>. Rare state is in <see cref="ProcessExtras"/>.
+/// Runs the turns of one process, and decides its <see cref="ProcessPhase"/>. It is also the process's work item and
+/// its <see cref="ProcessContext"/>. Messages wait in the <see cref="ProcessMailbox"/>; all other parts are in
+/// <see cref="ProcessExtras"/>.
 /// </summary>
 /// <remarks>
-/// <para>The field <c>head</c> is both the mailbox and the run state. It is null when the process is idle. Otherwise it
-/// is the newest message, and each message refers to the one before it, down to <see cref="MailboxSentinel.Running"/>.
-/// The thread that replaces null queues the process, and no other thread does, so there is only one turn at a time. The
-/// turn takes the whole list and reverses it, so that messages are handled in their order.</para>
-/// <para>The lock of this object guards phase and extras. It is not held while code of the application runs. It is not
-/// held while the lock of another cell is taken either, except for two linked processes of this node, whose locks are
-/// taken in the order of their numbers.</para>
+/// The lock of this object guards the phase and the extras, so that no link, monitor or timer slips in after the exit
+/// has dealt with them. It is not held while code of the application runs. Only <see cref="LinkTable"/> holds the locks
+/// of two cells at once.
 /// </remarks>
-internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem, IMailbox
+internal sealed class ProcessCell : ProcessContext, IThreadPoolWorkItem, IMailbox
 {
     /// <summary>The most messages in one turn. Then the thread runs other processes.</summary>
     private const int MessagesPerTurn = 64;
@@ -26,11 +22,7 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     private readonly ProcessRuntime runtime;
     private readonly ProcessKind kind;
 
-    /// <summary>The mailbox and the run state. See the remarks.</summary>
-    private ProcessMessage? head;
-
-    /// <summary>The messages that the turn has taken and not run yet, the oldest first. Only for its owner.</summary>
-    private ProcessMessage? batch;
+    private ProcessMailbox mailbox;
 
     /// <summary>The message whose handler is pending. For a process that has not begun, its start.</summary>
     private ProcessMessage? current;
@@ -49,9 +41,8 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     /// </summary>
     private Action? resume;
 
-    /// <summary>The number of messages in <c>batch</c>. All threads that post messages read it.</summary>
-    private int batchLeft;
     private long bytes;
+    private bool trapsExits;
 
     private volatile ProcessPhase phase;
 
@@ -61,16 +52,13 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     /// </summary>
     private volatile bool runsHandler;
 
-    /// <summary>Makes a process that is in the table and not queued yet.</summary>
-    /// <param name="runtime">The node's runtime.</param>
-    /// <param name="kind">The class of the process.</param>
-    /// <param name="start">Starts the process, by <see cref="ProcessMessage.Resume"/>.</param>
+    /// <summary>Makes a process that is in the table and not queued yet. Its first turn resumes the start.</summary>
     public ProcessCell(ProcessRuntime runtime, ProcessKind kind, ProcessMessage start)
     {
         this.runtime = runtime;
         this.kind = kind;
         current = start;
-        head = kind.IsBody ? MailboxSentinel.Unsupported : MailboxSentinel.Running;
+        mailbox = new ProcessMailbox(acceptsMessages: !kind.IsBody);
         if (kind.Interleaves)
             Extras.Interleaver = new Interleaver(this);
         runtime.Table.Add(this);
@@ -99,18 +87,49 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     public Interleaver? Interleaver => kind.Interleaves ? extras!.Interleaver : null;
 
     /// <summary>The approximate number of messages in the mailbox. Thread-safe.</summary>
-    public int Waiting => Math.Max(0, Volatile.Read(ref head)?.Depth ?? 0) + batchLeft;
+    public int Waiting => mailbox.Count;
 
     public ref long Bytes => ref bytes;
+
+    // The parts that are created on first use. Thread-safe, except where noted.
+
+    public LinkTable LinkTable => extras?.Links ?? Locked(static c => c.Extras.Links ??= new(c));
+
+    public MonitorTable Monitors => extras?.Monitors ?? Locked(static c => c.Extras.Monitors ??= new(c));
+
+    public LinkTable? LinkTableIfAny => extras?.Links;
+
+    public MonitorTable? MonitorsIfAny => extras?.Monitors;
+
+    public StreamHost Streams => extras?.Streams ?? Locked(static c => c.Extras.Streams ??= new(c));
+
+    public ProcessResources Resources => extras?.Resources ?? Locked(static c => c.Extras.Resources ??= new(c));
+
+    /// <summary>Under the lock, or once the process is exiting: it exists by then.</summary>
+    public ProcessEnding Ending => Extras.Ending ??= new ProcessEnding(this, Extras);
+
+    /// <summary>Under the lock.</summary>
+    private ProcessExtras Extras => extras ??= new ProcessExtras();
+
+    private T Locked<T>(Func<ProcessCell, T> create)
+    {
+        lock (this)
+            return create(this);
+    }
+
+    // Messages and turns.
 
     /// <summary>Puts a message into the mailbox; see <see cref="MailboxBudget.TryAdd"/>. Thread-safe.</summary>
     public PostResult Post(ProcessMessage message, bool isSent = false)
     {
-        if (Interleaver?.TryPost(message) is { } taken)
-            return taken;
-        ProcessMessage? seen = Volatile.Read(ref head);
-        // A message to an idle process does not wait, so it is not measured.
-        if (seen is { Depth: >= 0 and int before } && !runtime.Budget.TryAdd(this, message, before, isSent))
+        PostResult? interleaved = Interleaver?.TryPost(message);
+        if (interleaved is not null)
+            return interleaved.Value;
+        ProcessMessage? seen = mailbox.Newest;
+        // A message to an idle or closed mailbox does not wait, so it is not measured.
+        int depth = seen?.Depth ?? -1;
+        bool hasRoom = depth < 0 || runtime.Budget.TryAdd(this, message, depth, isSent);
+        if (!hasRoom)
             return PostResult.Full;
         PostResult result = Push(message, seen);
         if (result == PostResult.Accepted)
@@ -122,33 +141,12 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
 
     private PostResult Push(ProcessMessage message, ProcessMessage? seen)
     {
-        while (true)
-        {
-            seen ??= Interlocked.CompareExchange(ref head, MailboxSentinel.Running, null);
-            if (seen is null)
-            {
-                // This thread owns the turn until it is queued. That saves the turn an interlocked operation.
-                (message.Next, batch, batchLeft) = (null, message, 1);
-                QueueTurn();
-                return PostResult.Accepted;
-            }
-
-            int depth = seen.Depth;
-            if (depth < 0)
-                return seen == MailboxSentinel.Unsupported ? PostResult.Unsupported : PostResult.NotFound;
-            if (depth + batchLeft >= kind.MaxMailbox && message.IsLimited)
-            {
-                runtime.Metrics.Refused();
-                return PostResult.Full;
-            }
-
-            message.Next = seen;
-            message.Depth = depth + 1;
-            ProcessMessage? found = Interlocked.CompareExchange(ref head, message, seen);
-            if (ReferenceEquals(found, seen))
-                return PostResult.Accepted;
-            seen = found;
-        }
+        PostResult result = mailbox.Push(message, seen, kind.MaxMailbox, out bool wasIdle);
+        if (wasIdle)
+            QueueTurn();
+        else if (result == PostResult.Full)
+            runtime.Metrics.Refused();
+        return result;
     }
 
     /// <summary>
@@ -172,7 +170,8 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
 
     private Action ResumerOf(ProcessMessage message)
     {
-        if (Interleaver?.Running is { } call)
+        InterleavedCall? call = Interleaver?.Running;
+        if (call is not null)
             return call.Queue;
         current = message;
         return resume ??= OnHandlerCompleted;
@@ -184,7 +183,8 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     /// <summary>Called before slow work for a handler that has returned, as for its exception. In the turn.</summary>
     public void EndHandler()
     {
-        if (Interleaver?.Running is { } call)
+        InterleavedCall? call = Interleaver?.Running;
+        if (call is not null)
             call.RunsHandler = false;
         else
             runsHandler = false;
@@ -194,12 +194,19 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     public void Refuse(in ReplyAddress call, string cycle)
     {
         lock (this)
-            (Extras.Refused ??= [])[call] = cycle;
+        {
+            Extras.Refused ??= [];
+            Extras.Refused[call] = cycle;
+        }
     }
 
     /// <summary>Returns the cycle for which a call is skipped, or null.</summary>
-    public string? TakeRefusal(in ReplyAddress call) =>
-        extras?.Refused is { } refused && refused.TryRemove(call, out string? cycle) ? cycle : null;
+    public string? TakeRefusal(in ReplyAddress call)
+    {
+        string? cycle = null;
+        extras?.Refused?.TryRemove(call, out cycle);
+        return cycle;
+    }
 
     /// <summary>Starts the process. Call it once.</summary>
     public void Launch() => QueueTurn();
@@ -207,7 +214,8 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     /// <summary>Runs one turn. Called by the scheduler.</summary>
     public void Execute()
     {
-        if (Interleaver?.Context is { } serial && SynchronizationContext.Current != serial)
+        SerialContext? serial = Interleaver?.Context;
+        if (serial is not null && SynchronizationContext.Current != serial)
         {
             serial.Queue(this);
             return;
@@ -236,7 +244,8 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     private void OnHandlerCompleted()
     {
         runsHandler = false;
-        if (Interleaver is { } interleaver)
+        Interleaver? interleaver = Interleaver;
+        if (interleaver is not null)
             interleaver.Context.Queue(this);
         else
             QueueTurn();
@@ -244,7 +253,8 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
 
     private void RunTurn(in AmbientState ambient)
     {
-        if (current is { } message)
+        ProcessMessage? message = current;
+        if (message is not null)
         {
             current = null;
             MarkUsed(message);
@@ -273,28 +283,26 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     {
         while (handled < MessagesPerTurn)
         {
-            ProcessMessage? message = batch ?? Take();
+            ProcessMessage? message = mailbox.Next();
             // The process is idle now, so the next turn may already run.
             if (message is null)
                 return false;
 
             // The session may have expired while the machine was suspended. Then the process has lost its name and must
             // not run this message.
-            if (clusterName is { IsHeld: false })
+            if (clusterName is not null && !clusterName.IsHeld)
                 RequestExit(IProcessTenure.LostReason);
             runsHandler = true;
             if (phase >= ProcessPhase.Exiting)
             {
                 runsHandler = false;
-                batch = ReferenceEquals(message, MailboxSentinel.Closed) ? null : message;
+                mailbox.Keep(message);
                 ambient.Restore();
-                End();
+                RunLastTurn();
                 return false;
             }
 
-            batch = message.Next;
-            message.Next = null;
-            batchLeft--;
+            mailbox.Remove(message);
             if (message.CountedBytes != 0)
                 runtime.Budget.Remove(this, message);
             handled++;
@@ -310,71 +318,350 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
         return true;
     }
 
+    // The phases.
+
+    public void SetTarget(object made) => target = made;
+
+    /// <summary>Called when the start has succeeded.</summary>
+    /// <returns>False when the process must already exit.</returns>
+    public bool TrySetRunning()
+    {
+        lock (this)
+        {
+            if (phase != ProcessPhase.Starting)
+                return false;
+            phase = ProcessPhase.Running;
+            return true;
+        }
+    }
+
     /// <summary>
-    /// Takes all messages from the mailbox. Returns null when there were none: the process is idle and the turn is
-    /// over. Returns <see cref="MailboxSentinel.Closed"/> when the process is exiting. Then no other turn can begin.
+    /// Ends a process whose start has failed. The starter gets its exception when the process has ended.
     /// </summary>
-    private ProcessMessage? Take()
+    public void FailStart(ClassStart start, ExitReason reason, Exception? error)
     {
-        ProcessMessage? seen = Volatile.Read(ref head);
-        while (true)
+        lock (this)
+            Ending.SetFailedStart(start);
+        RequestExit(reason, error);
+    }
+
+    /// <summary>Whether the process ends because its start has failed. In the last turn.</summary>
+    public bool HasFailedStart => extras?.Ending?.HasFailedStart == true;
+
+    /// <summary>The exit reason. Null while the process runs. Thread-safe.</summary>
+    public ExitReason? ExitReason => phase >= ProcessPhase.Exiting ? Ending.Reason : null;
+
+    /// <summary>Whether it asked to exit before anything cancelled <see cref="MessageToken"/>. Thread-safe.</summary>
+    public bool HasChosenExit => extras?.Ending?.WasChosen == true;
+
+    /// <summary>
+    /// Ends the process, whether it traps exits or not. It accepts no more messages. After the running handler has
+    /// returned, its locks and its name are released. Thread-safe.
+    /// </summary>
+    /// <returns>Whether this call ended the process. The first reason stays.</returns>
+    public bool RequestExit(ExitReason reason, Exception? error = null) => RequestExit(reason, error, inTurn: false);
+
+    /// <summary>
+    /// Ends the process from within its turn, when its whole work is done. No handler is left that its token would have
+    /// to interrupt, so the token is cancelled only at the end.
+    /// </summary>
+    public void Finish(ExitReason reason, Exception? error = null) => RequestExit(reason, error, inTurn: true);
+
+    /// <summary>Ends the process with the error of a handler without a reply.</summary>
+    public void Fault(Exception error) =>
+        RequestExit(Paxtor.ExitReason.Error(runtime.FaultOf(error, DescribesStacks)), error);
+
+    private bool RequestExit(ExitReason reason, Exception? error, bool inTurn)
+    {
+        bool wasIdle;
+        lock (this)
         {
-            if (ReferenceEquals(seen, MailboxSentinel.Closed))
-                return seen;
-            bool empty = ReferenceEquals(seen, MailboxSentinel.Running);
-            ProcessMessage? found = Interlocked.CompareExchange(ref head, empty ? null : MailboxSentinel.Running, seen);
-            if (ReferenceEquals(found, seen))
-                return empty ? null : Reverse(seen);
-            seen = found;
+            bool isAbrupt = reason.Kind == ExitKind.Killed || ReferenceEquals(reason, IProcessTenure.LostReason);
+            if (isAbrupt && target is IProcessStop)
+                runtime.BeginCancel(Ending.Cleanup);
+            if (phase >= ProcessPhase.Exiting)
+            {
+                // The handler may have got time to finish. This reason gives it none.
+                if (!MayFinishHandler(reason))
+                    CancelHandler();
+                return false;
+            }
+
+            Ending.Begin(reason, error, mayRunMethods: phase == ProcessPhase.Running);
+            phase = ProcessPhase.Exiting;
+            ProcessMessage? newest = mailbox.Close();
+            wasIdle = newest is null;
+            Ending.OnMailboxClosed(newest);
+            if (!MayFinishHandler(reason))
+                CancelHandler();
+            if (!runtime.LetsFinish(reason))
+                Extras.Tokens.CancelMessageToken();
+            if (!inTurn)
+                Extras.Tokens.CancelStopping(runtime);
+        }
+
+        if (wasIdle)
+            QueueTurn();
+        return true;
+    }
+
+    /// <summary>Whether it exits, but methods still run that may await a call back. Thread-safe.</summary>
+    public bool IsFinishing =>
+        extras?.Ending?.IsFinishing == true && !runtime.IsAborted && clusterName?.IsHeld != false;
+
+    /// <summary>Whether the process waits for messages. Thread-safe.</summary>
+    public bool IsIdle => phase == ProcessPhase.Running && mailbox.Newest is null;
+
+    /// <summary>See <see cref="ProcessExtras.IsTied"/>. On the loop.</summary>
+    public bool IsTied
+    {
+        get
+        {
+            lock (this)
+                return extras?.IsTied == true;
         }
     }
 
-    private ProcessMessage? Reverse(ProcessMessage? newest)
+    /// <summary>The timers, unless a resource keeps the process alive anyway. Under the lock, on the loop.</summary>
+    public IEnumerable<ProcessTimer> TimersUnlessTied =>
+        extras?.Resources is null || extras.HasResources ? [] : extras.Resources.Timers;
+
+    /// <summary>
+    /// Ends the process if it is idle and nothing ties it to this node. It loses no message: one that arrives at the
+    /// same moment keeps it running, and later ones find that it has ended. On the loop.
+    /// </summary>
+    /// <param name="reason">The exit reason.</param>
+    /// <param name="despiteMonitors">Whether monitors on the process are no tie.</param>
+    /// <returns>Whether it ends.</returns>
+    public bool TryExitIdle(ExitReason reason, bool despiteMonitors = false)
     {
-        ProcessMessage? oldest = null;
-        int count = 0;
-        while (newest is not null && !ReferenceEquals(newest, MailboxSentinel.Running))
+        if (!IsIdle)
+            return false;
+        lock (this)
         {
-            ProcessMessage? next = newest.Next;
-            newest.Next = oldest;
-            oldest = newest;
-            newest = next;
-            count++;
+            if (phase != ProcessPhase.Running)
+                return false;
+            bool isTied = extras is not null && (despiteMonitors ? extras.HasOwnTies : extras.IsTied);
+            if (isTied)
+                return false;
+            Ending.Begin(reason, cause: null, mayRunMethods: false);
+            if (!mailbox.TryCloseIdle())
+                return false;
+            phase = ProcessPhase.Exiting;
+            Extras.Tokens.CancelStopping(runtime);
         }
 
-        batchLeft = count;
-        return oldest;
+        QueueTurn();
+        return true;
     }
 
-    // The members of ProcessContext, and what belongs to the process.
+    /// <summary>
+    /// Whether a handler or stream of the application runs in the process, or its cleanup runs or is still to come. A
+    /// turn that waits for a thread does not count, nor does Paxtor's own work. Once the process is exiting, false is
+    /// final. Thread-safe.
+    /// </summary>
+    public bool MayRunCode
+    {
+        get
+        {
+            lock (this)
+            {
+                if (runsHandler || extras?.Streams?.IsEmpty == false || Interleaver?.RunsHandler == true)
+                    return true;
+                return phase == ProcessPhase.Exiting && Ending.MayRunEndCode;
+            }
+        }
+    }
+
+    /// <summary>Whether a shutdown should wait for it. Thread-safe.</summary>
+    public bool DoesApplicationWork => kind.Declaration?.IsBuiltIn != true && MayRunCode;
+
+    /// <summary>
+    /// Whether its exceptions are described with stack traces. Each takes milliseconds, and after a loss the node's
+    /// other actors need that time to stop.
+    /// </summary>
+    public bool DescribesStacks => clusterName?.IsHeld != false;
+
+    private void RunLastTurn()
+    {
+        if (Ending.TryCompleteAtOnce())
+            return;
+        current = MailboxSentinel.Closed;
+        Task completion = Ending.CompleteAsync();
+        if (kind.HasEnd)
+            Awaiters.Lead(completion, this);
+    }
+
+    /// <summary>Enters the last phase. Under the lock, in the last turn.</summary>
+    public void SetDead()
+    {
+        phase = ProcessPhase.Dead;
+        target = null;
+        current = null;
+    }
+
+    /// <summary>Takes the messages that were not run, the oldest first. In the last turn.</summary>
+    public ProcessMessage? TakeUnserved()
+    {
+        lock (this)
+        {
+            ProcessMessage? all = mailbox.TakeAll(Ending.Unserved);
+            Ending.ClearUnserved();
+            return all;
+        }
+    }
+
+    /// <summary>Puts messages before all posted ones. Before the process begins, or in its last turn.</summary>
+    public void Inherit(ProcessMessage? oldest, int count) => mailbox.AppendToBatch(oldest, count);
+
+    /// <summary>Reports the waiting messages of an exiting process as lost. Thread-safe.</summary>
+    public void ReportUnserved() => UnservedMessages.Report(this, mailbox.Batch, Ending.Unserved);
+
+    // Cancellation tokens.
+
+    /// <summary>Cancelled when the process must end.</summary>
+    public override CancellationToken Stopping
+    {
+        get
+        {
+            lock (this)
+                return Extras.Tokens.OpenStopping(runtime, isExiting: phase >= ProcessPhase.Exiting);
+        }
+    }
+
+    /// <summary>
+    /// The token of handlers for which no caller waits. Since no timeout limits them, it is cancelled at any exit,
+    /// except while the node's shutdown lets them finish.
+    /// </summary>
+    public CancellationToken MessageToken
+    {
+        get
+        {
+            lock (this)
+            {
+                CancellationToken token = Extras.Tokens.OpenMessageToken(runtime);
+                if (phase >= ProcessPhase.Exiting && !runtime.LetsFinish(Ending.Reason))
+                    Extras.Tokens.CancelMessageToken();
+                return token;
+            }
+        }
+    }
+
+    /// <summary>Begins the handling of a message that takes a token. In the turn.</summary>
+    public HandlerToken BeginToken(out long use)
+    {
+        HandlerToken token;
+        lock (this)
+        {
+            InterleavedCall? call = Interleaver?.Running;
+            token = call is null ? Extras.Tokens.OpenCallToken(runtime) : new HandlerToken(runtime);
+            call?.Token = token;
+        }
+
+        use = token.Begin();
+        // Code that makes the process exit sets the phase first and then looks for the token.
+        if (phase < ProcessPhase.Exiting || MayFinishHandler(Ending.Reason))
+            return token;
+        bool interleavesWithNormalExit = Interleaver?.Running is not null && Ending.Reason.Kind == ExitKind.Normal;
+        if (!interleavesWithNormalExit)
+            token.Cancel(use);
+        return token;
+    }
+
+    /// <summary>Called when a handler that got a token has returned. In the turn.</summary>
+    public void EndToken(HandlerToken token, long use)
+    {
+        bool isReusable = token.End(use);
+        if (isReusable || !extras!.Tokens.IsCallToken(token))
+            return;
+        lock (this)
+            extras.Tokens.DiscardCallToken();
+    }
+
+    /// <summary>Cancels the token of the handler of an exiting process. Thread-safe.</summary>
+    public void CancelHandler()
+    {
+        lock (this)
+        {
+            if (phase < ProcessPhase.Exiting)
+                return;
+            foreach (HandlerToken token in Extras.Tokens.OfHandlers(Interleaver))
+                token.Cancel(token.Use);
+        }
+    }
+
+    /// <summary>Whether the exit is not aimed at the running handlers, so that they have time to reply.</summary>
+    public bool MayFinishHandler(ExitReason reason) =>
+        runtime.LetsFinish(reason)
+        || (kind.FullyInterleaved && reason.Kind == ExitKind.Normal)
+        || ReferenceEquals(reason, IProcessTenure.MovesReason);
+
+    /// <summary>Runs the queued callbacks of the cancelled tokens on this thread instead. Thread-safe.</summary>
+    public void RunCancelCallbacks()
+    {
+        HandlerToken[] handlers;
+        lock (this)
+            handlers = Extras.Tokens.OfHandlers(Interleaver);
+        foreach (HandlerToken handler in handlers.Where(static h => h.Token.IsCancellationRequested))
+            handler.Execute();
+        if (extras!.Tokens.IsStoppingCancelled)
+            extras.Tokens.CancelStoppingNow(runtime);
+    }
+
+    // Signals.
+
+    /// <summary>A copy of the links.</summary>
+    public Dictionary<Pid, LinkState> Links => extras?.Links?.Snapshot() ?? [];
+
+    /// <summary>The processes to which this one is linked.</summary>
+    public Pid[] Linked => [.. Links.Where(static l => l.Value.IsActive).Select(static l => l.Key)];
+
+    public override void Link(Pid pid) => LinkTable.Link(pid);
+
+    public override void Unlink(Pid pid) => LinkTable.Unlink(pid);
+
+    public override MonitorRef Monitor(ProcessRef process) => Monitors.Monitor(process);
+
+    public override void Demonitor(MonitorRef monitor) => MonitorsIfAny?.Demonitor(monitor);
+
+    /// <summary>Handles a request to exit.</summary>
+    public void OnExitRequest(Pid from, ExitReason reason)
+    {
+        if (reason.Kind != ExitKind.Killed)
+        {
+            lock (this)
+            {
+                if (phase >= ProcessPhase.Exiting)
+                    return;
+                if (TrapExits)
+                {
+                    Post(new ExitMessage(from, reason, null));
+                    return;
+                }
+            }
+        }
+
+        if (from == Pid)
+            Exit(reason);
+        else if (reason.Kind != ExitKind.Normal)
+            RequestExit(reason);
+    }
+
+    // The other members of ProcessContext, and what belongs to the process.
 
     public override Pid Self => Pid;
 
-    public override Pid? Parent => extras?.Parent;
+    public override Pid? Parent => extras?.Links?.Parent;
 
     public override TimeProvider Time => runtime.Scheduler.Time;
 
-    public override ILocks Locks
-    {
-        get
-        {
-            lock (this)
-                return Extras.Locks ??= new ProcessLocks(this);
-        }
-    }
+    public override ILocks Locks => Resources.Locks;
 
-    public override IProcesses Processes
-    {
-        get
-        {
-            lock (this)
-                return Extras.Processes ??= new NodeProcesses(runtime, this);
-        }
-    }
+    public override IProcesses Processes => Resources.Processes;
 
     public override bool TrapExits
     {
-        get => extras is { TrapsExits: true };
+        get => trapsExits;
         set
         {
             if (value && !kind.HandlesExits)
@@ -387,17 +674,18 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
             }
 
             lock (this)
-            {
-                if (value || extras is not null)
-                    Extras.TrapsExits = value;
-            }
+                trapsExits = value;
         }
     }
 
     public override void Exit(ExitReason? reason = null)
     {
         lock (this)
-            Extras.HasChosenExit |= Extras.Messages?.Token.IsCancellationRequested != true;
+        {
+            if (!Extras.Tokens.IsMessageTokenCancelled)
+                Ending.MarkChosen();
+        }
+
         RequestExit(reason ?? Paxtor.ExitReason.Normal);
     }
 
@@ -405,25 +693,30 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     {
         MessageLimits.CheckReminderName(name);
         ArgumentNullException.ThrowIfNull(schedule);
-        return Reminded().RemindAsync(name, schedule);
+        return ReminderState().RemindAsync(name, schedule);
     }
 
     public override ValueTask ForgetAsync(string name)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);
-        return Reminded().ForgetAsync(name);
+        return ReminderState().ForgetAsync(name);
     }
 
-    public override IReadOnlyList<ReminderInfo> GetReminders() => Reminded().GetReminders();
+    public override IReadOnlyList<ReminderInfo> GetReminders() => ReminderState().GetReminders();
 
-    private ActivationState Reminded() =>
-        target is null or IReminderHandler && clusterName?.State is { } state
-            ? state
-            : throw new InvalidOperationException(
-                clusterName is null
-                    ? $"{Pid} is not a virtual actor, so it cannot have reminders: call it through INames.Get."
-                    : $"{kind.Name} cannot receive reminders: implement IReminderHandler."
+    private ActivationState ReminderState()
+    {
+        if (clusterName is null)
+            throw new InvalidOperationException(
+                $"{Pid} is not a virtual actor, so it cannot have reminders: call it through INames.Get."
             );
+        // While the constructor runs, there is no object to check yet.
+        ActivationState? state = target is null or IReminderHandler ? clusterName.State : null;
+        return state
+            ?? throw new InvalidOperationException(
+                $"{kind.Name} cannot receive reminders: implement IReminderHandler."
+            );
+    }
 
     public override IDisposable StartTimer(Func<ValueTask> callback, TimeSpan delay, TimeSpan? period = null) =>
         StartTimer(callback, delay, period, keepAlive: true);
@@ -439,54 +732,7 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     public void SetParent(Pid? parent)
     {
         if (parent is not null)
-            Extras.Parent = parent;
-    }
-
-    /// <summary>Takes a local name. It is released when the process ends.</summary>
-    /// <param name="name">The name.</param>
-    /// <param name="holder">The process that has the name, if it is in use.</param>
-    /// <returns>False when the name is in use, or the process ends.</returns>
-    public bool TryTakeName(string name, out ProcessCell? holder)
-    {
-        lock (this)
-        {
-            holder = null;
-            if (phase >= ProcessPhase.Exiting || !runtime.TryName(name, this, out holder))
-                return false;
-            List<string> names = Extras.Names ??= [];
-            if (names.Contains(name))
-                return false;
-            names.Add(name);
-            return true;
-        }
-    }
-
-    /// <summary>
-    /// Releases a local name. The node's table and this process change at one moment, so that the process can take the
-    /// name again.
-    /// </summary>
-    /// <returns>False when the process does not have the name.</returns>
-    public bool DropName(string name)
-    {
-        lock (this)
-        {
-            if (!runtime.TryUnname(name, this))
-                return false;
-            extras?.Names?.Remove(name);
-            return true;
-        }
-    }
-
-    /// <summary>Releases all local names and returns them.</summary>
-    public List<string> TakeNames()
-    {
-        lock (this)
-        {
-            List<string> names = extras?.Names ?? [];
-            if (extras is not null)
-                extras.Names = null;
-            return names;
-        }
+            LinkTable.Parent = parent;
     }
 
     /// <summary>The tenure of the process's name in the cluster. Null when it has none.</summary>
@@ -497,35 +743,6 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     {
         lock (this)
             clusterName = name;
-    }
-
-    /// <summary>The streams that the process produces.</summary>
-    public StreamHost Streams
-    {
-        get
-        {
-            lock (this)
-                return Extras.Streams ??= new StreamHost(this);
-        }
-    }
-
-    /// <summary>
-    /// Runs the continuation of an await in a stream, as a message or while the process ends. Thread-safe.
-    /// </summary>
-    public void PostContinuation(ContinuationMessage message)
-    {
-        if (Post(message) == PostResult.Accepted)
-            return;
-        lock (this)
-        {
-            if (phase != ProcessPhase.Dead)
-            {
-                extras!.Streams!.AddLate(message);
-                return;
-            }
-        }
-
-        runtime.Scheduler.Queue(message);
     }
 
     /// <summary>
@@ -542,25 +759,8 @@ internal sealed partial class ProcessCell : ProcessContext, IThreadPoolWorkItem,
     {
         lock (this)
         {
-            ObjectDisposedException.ThrowIf(extras is { AreLocksClosed: true }, typeof(ProcessContext));
-            return Extras.Owner ??= new LockOwnerState(Pid) { IsProcess = true };
+            ObjectDisposedException.ThrowIf(extras?.Ending?.AreLocksClosed == true, typeof(ProcessContext));
+            return Resources.OpenLockOwner();
         }
-    }
-
-    /// <summary>
-    /// The services of the process's scope. Used while the process is made. The scope is disposed when it ends.
-    /// </summary>
-    public IServiceProvider OpenScope()
-    {
-        if (Extras.Services is null)
-        {
-            AsyncServiceScope scope = runtime.Services!.CreateAsyncScope();
-            extras!.Scope = scope;
-            extras.Services = scope.ServiceProvider;
-            if (scope.ServiceProvider.GetService<ScopeProcess>() is { } own)
-                own.Process = this;
-        }
-
-        return extras!.Services!;
     }
 }

@@ -102,7 +102,7 @@ internal sealed class ProcessFactory
             return source.Key is null && cell.Runtime.FindLogger(type) is { } logger
                 ? logger
                 : NoService(parameter, hasServices: false);
-        IServiceProvider services = cell.OpenScope();
+        IServiceProvider services = cell.Resources.OpenScope();
         object? found = source.Key is null
             ? services.GetService(type)
             : ((IKeyedServiceProvider)services).GetKeyedService(type, source.Key);

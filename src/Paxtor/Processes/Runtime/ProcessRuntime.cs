@@ -181,7 +181,7 @@ internal sealed partial class ProcessRuntime
     {
         while (names.TryGetValue(name, out ProcessCell? cell))
         {
-            if (cell.DropName(name))
+            if (cell.Resources.DropName(name))
                 return true;
         }
 
@@ -191,13 +191,6 @@ internal sealed partial class ProcessRuntime
     /// <summary>Removes a local name from a process, if it has it. The process removes it from its own list.</summary>
     public bool TryUnname(string name, ProcessCell cell) =>
         names.TryRemove(new KeyValuePair<string, ProcessCell>(name, cell));
-
-    /// <summary>Releases the local names of a process that ends.</summary>
-    public void ReleaseNames(ProcessCell cell)
-    {
-        foreach (string name in cell.TakeNames())
-            TryUnname(name, cell);
-    }
 
     /// <summary>
     /// Releases the locks of a process. Completes when others can acquire them, or the session has ended.
@@ -249,6 +242,13 @@ internal sealed partial class ProcessRuntime
         {
             ProcessLogMessages.CallbackThrew(Log, e);
         }
+    }
+
+    /// <summary>Cancels a token at once, however busy the scheduler is. Only its callbacks wait for that.</summary>
+    public void BeginCancel(TwoStepCancellation source)
+    {
+        source.Mark();
+        Scheduler.Queue(Cancel, source);
     }
 
     /// <summary>
@@ -314,7 +314,7 @@ internal sealed partial class ProcessRuntime
             Chain = CallContext.CaptureChain(),
         };
         ProcessCell cell = new(this, kind, start);
-        if (options.Name is { } name && !cell.TryTakeName(name, out ProcessCell? holder))
+        if (options.Name is { } name && !cell.Resources.TryTakeName(name, out ProcessCell? holder))
         {
             Table.Remove(cell);
             return ValueTask.FromException<Pid>(
@@ -327,8 +327,8 @@ internal sealed partial class ProcessRuntime
 
         cell.SetParent(starter?.Pid ?? remoteStarter);
         if (remoteStarter is { } far)
-            cell.OnLink(far);
-        starter?.TryLink(cell);
+            cell.LinkTable.OnLink(far);
+        starter?.LinkTable.TryLink(cell);
         made?.Invoke(cell);
         return start.Launch(cell, options.Timeout, cancellationToken);
     }
@@ -365,7 +365,7 @@ internal sealed partial class ProcessRuntime
     )
     {
         ProcessCell cell = Make(ProcessKind.Delegate, new DelegateStart(body));
-        if (options.Name is { } name && !cell.TryTakeName(name, out ProcessCell? holder))
+        if (options.Name is { } name && !cell.Resources.TryTakeName(name, out ProcessCell? holder))
         {
             Table.Remove(cell);
             throw new ProcessStartException(
@@ -375,7 +375,7 @@ internal sealed partial class ProcessRuntime
         }
 
         cell.SetParent(starter?.Pid);
-        starter?.TryLink(cell);
+        starter?.LinkTable.TryLink(cell);
         Pid pid = cell.Pid;
         cell.Launch();
         return pid;

@@ -13,7 +13,6 @@ public sealed partial class ClassSizeTests
     /// </summary>
     private static readonly Dictionary<string, int> Large = new(StringComparer.Ordinal)
     {
-        ["Paxtor.Processes.ProcessCell"] = 1707,
         ["Paxtor.Raft.RaftNode"] = 1536,
     };
 

@@ -38,7 +38,7 @@ internal sealed class ContinuationMessage(TurnContext context, SendOrPostCallbac
 internal sealed class TurnContext(ProcessCell cell) : OwnContext
 {
     public override void Post(SendOrPostCallback d, object? state) =>
-        cell.PostContinuation(new ContinuationMessage(this, d, state));
+        cell.Streams.PostContinuation(new ContinuationMessage(this, d, state));
 
     public override void Send(SendOrPostCallback d, object? state) =>
         throw new NotSupportedException("An actor cannot be waited for synchronously: post to it, or call it.");

@@ -17,7 +17,7 @@ internal sealed class ExitMessage(Pid from, ExitReason reason, ExitMessage? olde
     public bool IsOfLink { get; init; }
 
     protected override ValueTask Handle(ProcessCell cell) =>
-        !IsOfLink || cell.TakePendingExit(from, this)
+        !IsOfLink || cell.LinkTable.TakePendingExit(from, this)
             ? ((IExitHandler)cell.Target!).OnExitAsync(from, reason, cell.MessageToken)
             : ValueTask.CompletedTask;
 }
@@ -30,7 +30,7 @@ internal sealed class DownMessage(long reference, ExitReason reason) : HandlerMe
     public override bool IsLimited => false;
 
     protected override ValueTask Handle(ProcessCell cell) =>
-        cell.TakeMonitor(reference) is { } monitor
+        cell.Monitors.TakeOutgoing(reference) is { } monitor
             ? ((IDownHandler)cell.Target!).OnDownAsync(
                 new MonitorRef(reference),
                 monitor.Target,

@@ -54,14 +54,8 @@ internal sealed class ProcessTimer : HandlerMessage, IDisposable
                 $"{cell.Kind.Name} runs a single task and handles no messages, so it cannot have timers."
             );
         ProcessTimer timer = new(cell, callback, period) { KeepsAlive = keepAlive && isEverDue };
-        lock (cell)
-        {
-            if (cell.Phase >= ProcessPhase.Exiting)
-                return timer;
-            (cell.Extras.Timers ??= []).Add(timer);
-        }
-
-        timer.Arm(delay);
+        if (cell.Resources.TryAddTimer(timer))
+            timer.Arm(delay);
         return timer;
     }
 
@@ -76,7 +70,7 @@ internal sealed class ProcessTimer : HandlerMessage, IDisposable
         bool any = false;
         lock (cell)
         {
-            foreach (ProcessTimer timer in cell.Extras is { HasResources: false, Timers: { } timers } ? timers : [])
+            foreach (ProcessTimer timer in cell.TimersUnlessTied)
                 any |= Interlocked.CompareExchange(ref timer.rest, pause.Ticks, 0) >= 0;
         }
 
@@ -91,8 +85,7 @@ internal sealed class ProcessTimer : HandlerMessage, IDisposable
             return;
         disposed = true;
         clock.Dispose();
-        lock (cell)
-            cell.Extras.Timers?.Remove(this);
+        cell.Resources.RemoveTimer(this);
     }
 
     protected override ValueTask Handle(ProcessCell cell) => disposed ? ValueTask.CompletedTask : callback();

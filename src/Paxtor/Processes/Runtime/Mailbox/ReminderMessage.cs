@@ -40,7 +40,7 @@ internal sealed class ReminderMessage(
         await handler.OnReminderAsync(reminder, cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
 
         // A handler may return early instead of throwing. One that cancels its own token, by exiting, has finished.
-        if (cancellationToken.IsCancellationRequested && !cell.Extras.HasChosenExit && TakesToken(handler))
+        if (cancellationToken.IsCancellationRequested && !cell.HasChosenExit && TakesToken(handler))
             throw new OperationCanceledException(cancellationToken);
     }
 

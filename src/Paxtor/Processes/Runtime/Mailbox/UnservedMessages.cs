@@ -23,14 +23,15 @@ internal static class UnservedMessages
     {
         lock (cell)
         {
-            int depth = cell.Extras.Unserved?.Depth ?? 0;
-            if (
-                !cell.IsFinishing
-                || depth >= cell.Kind.MaxMailbox
-                || !cell.Runtime.Budget.TryAdd(cell, message, depth, isSent: false)
-            )
+            if (!cell.IsFinishing)
                 return false;
-            (message.Next, message.Depth, cell.Extras.Unserved) = (cell.Extras.Unserved, depth + 1, message);
+            int depth = cell.Ending.Unserved?.Depth ?? 0;
+            bool hasRoom =
+                depth < cell.Kind.MaxMailbox && cell.Runtime.Budget.TryAdd(cell, message, depth, isSent: false);
+            if (!hasRoom)
+                return false;
+            message.Depth = depth + 1;
+            cell.Ending.AddUnserved(message);
             return true;
         }
     }

@@ -15,7 +15,8 @@ internal abstract class IncomingMonitor
     /// <summary>The monitor of a process of this node.</summary>
     public sealed class Local(ProcessCell watcher) : IncomingMonitor
     {
-        public override void Notify(Pid from, long reference, ExitReason reason) => watcher.OnDown(reference, reason);
+        public override void Notify(Pid from, long reference, ExitReason reason) =>
+            watcher.Monitors.OnDown(reference, reason);
     }
 
     /// <summary>The monitor of a process of another node, or of code there.</summary>
@@ -64,6 +65,21 @@ internal sealed class OutgoingMonitor(ProcessRef target)
 
     /// <summary>Whether its message is in the mailbox.</summary>
     public bool HasFired { get; set; }
+
+    /// <summary>Removes the monitor from the monitored process, unless it has fired.</summary>
+    public void Withdraw(ProcessCell watcher, long reference)
+    {
+        if (HasFired)
+            return;
+        if (Node is null)
+        {
+            Cell?.Monitors.RemoveIncoming(new IncomingMonitorKey(watcher.Pid, reference));
+            return;
+        }
+
+        ProcessSignal signal = new(SignalKind.Demonitor, watcher.Pid, Found ?? default, reference, Name: target.Name);
+        watcher.Runtime.Signals.SendRemote(Node, signal);
+    }
 }
 
 /// <summary>The wait of code that is not a process for the exit of a process.</summary>
@@ -93,7 +109,7 @@ internal sealed class ExitWaiter(ProcessRuntime runtime, long reference) : Pendi
 
     protected override void OnAbandoned()
     {
-        Cell?.RemoveMonitor(Key);
+        Cell?.Monitors.RemoveIncoming(Key);
         if (Node is { } node && runtime.Signals.TakeWaiter(reference) is not null)
             runtime.Signals.SendRemote(node, TakeBack!);
     }

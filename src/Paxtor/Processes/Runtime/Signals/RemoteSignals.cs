@@ -45,24 +45,24 @@ internal sealed class RemoteSignals(ProcessRuntime runtime)
                 cell?.OnExitRequest(signal.From, signal.Reason!);
                 break;
             case SignalKind.LinkExit:
-                cell?.OnLinkExit(signal.From, signal.Reason!);
+                cell?.LinkTable.OnLinkExit(signal.From, signal.Reason!);
                 break;
             case SignalKind.Link:
-                if (cell is null || !cell.OnLink(signal.From))
+                if (cell is null || !cell.LinkTable.OnLink(signal.From))
                     SendRemote(
                         signal.From.Node,
                         new ProcessSignal(SignalKind.LinkExit, signal.To, signal.From, 0, ExitReason.NoProcess)
                     );
                 break;
             case SignalKind.Unlink:
-                cell?.OnUnlink(signal.From);
+                cell?.LinkTable.OnUnlink(signal.From);
                 SendRemote(
                     signal.From.Node,
                     new ProcessSignal(SignalKind.UnlinkAck, signal.To, signal.From, signal.Reference)
                 );
                 break;
             case SignalKind.UnlinkAck:
-                cell?.OnUnlinkAck(signal.From, signal.Reference);
+                cell?.LinkTable.OnUnlinkAck(signal.From, signal.Reference);
                 break;
             case SignalKind.Monitor:
                 OnMonitor(signal, cell);
@@ -89,10 +89,10 @@ internal sealed class RemoteSignals(ProcessRuntime runtime)
         switch (signal.Kind)
         {
             case SignalKind.Link:
-                runtime.Find(signal.From)?.OnLinkExit(signal.To, reason);
+                runtime.Find(signal.From)?.LinkTable.OnLinkExit(signal.To, reason);
                 break;
             case SignalKind.Unlink:
-                runtime.Find(signal.From)?.OnUnlinkAck(signal.To, signal.Reference);
+                runtime.Find(signal.From)?.LinkTable.OnUnlinkAck(signal.To, signal.Reference);
                 break;
             case SignalKind.Monitor:
                 OnDown(signal.From, signal.Reference, reason);
@@ -104,7 +104,9 @@ internal sealed class RemoteSignals(ProcessRuntime runtime)
         }
 
         // No connection was lost, so no other code removes the process from the node's list.
-        runtime.Find(signal.From)?.ForgetNodeUnlessTied(node);
+        ProcessCell? sender = runtime.Find(signal.From);
+        if (sender is not null)
+            ForgetNodeUnlessTied(sender, node);
     }
 
     /// <summary>
@@ -120,7 +122,7 @@ internal sealed class RemoteSignals(ProcessRuntime runtime)
             waiting = [.. waiters.Values.Where(w => w.Node == node && IsLost(w.TakeBack!.To))];
 
         foreach (ProcessCell cell in RemoteLinks.Of(node))
-            cell.OnNodeLost(node, incarnation);
+            BreakTies(cell, node, incarnation);
 
         // As when a process ends: code that has waited for it must find that links and monitors were notified.
         foreach (ExitWaiter waiter in waiting)
@@ -130,6 +132,44 @@ internal sealed class RemoteSignals(ProcessRuntime runtime)
         }
 
         bool IsLost(Pid pid) => pid.Node.Length == 0 || pid.Incarnation == incarnation;
+    }
+
+    /// <summary>Ends the links and monitors between a process and a node that is lost.</summary>
+    private void BreakTies(ProcessCell cell, string node, long incarnation)
+    {
+        Pid[] linked;
+        List<long> monitored;
+        IncomingMonitorKey[] watchers;
+        lock (cell)
+        {
+            if (cell.Phase == ProcessPhase.Dead)
+                return;
+            linked = cell.LinkTableIfAny?.OnNodeLost(node, incarnation) ?? [];
+            monitored = cell.MonitorsIfAny?.OutgoingTo(node, incarnation) ?? [];
+            watchers = cell.MonitorsIfAny?.RemoveIncomingFrom(node, incarnation) ?? [];
+        }
+
+        foreach (IncomingMonitorKey key in watchers)
+            ForgetMonitor(key);
+        foreach (Pid other in linked)
+            cell.LinkTable.OnLinkExit(other, ExitReason.NoConnection);
+        foreach (long reference in monitored)
+            cell.Monitors.OnDown(reference, ExitReason.NoConnection);
+        ForgetNodeUnlessTied(cell, node);
+    }
+
+    /// <summary>
+    /// Removes the process from the list of a node with which it has no links or monitors any more. Nodes come and go
+    /// while a process lives.
+    /// </summary>
+    private void ForgetNodeUnlessTied(ProcessCell cell, string node)
+    {
+        lock (cell)
+        {
+            bool isTied = cell.LinkTableIfAny?.Involves(node) == true || cell.MonitorsIfAny?.Involves(node) == true;
+            if (!isTied)
+                RemoteLinks.Remove(node, cell);
+        }
     }
 
     /// <summary>Waits until a process has ended. See <see cref="IProcesses.WaitForExitAsync"/>.</summary>
@@ -145,10 +185,10 @@ internal sealed class RemoteSignals(ProcessRuntime runtime)
         {
             waiter.Cell = runtime.FindLocal(process);
             ended = waiter.Begin(cancellationToken);
-            if (waiter.Cell is null || !waiter.Cell.TryAddMonitor(waiter.Key, waiter.Monitor))
+            if (waiter.Cell is null || !waiter.Cell.Monitors.TryAddIncoming(waiter.Key, waiter.Monitor))
                 waiter.TrySetResult(ExitReason.NoProcess);
             else if (waiter.IsAbandoned)
-                waiter.Cell.RemoveMonitor(waiter.Key);
+                waiter.Cell.Monitors.RemoveIncoming(waiter.Key);
             return ended;
         }
 
@@ -201,7 +241,7 @@ internal sealed class RemoteSignals(ProcessRuntime runtime)
         {
             lock (gate)
                 remotelyMonitored[key] = cell;
-            if (cell.TryAddMonitor(key, new IncomingMonitor.Remote(runtime, signal.From)))
+            if (cell.Monitors.TryAddIncoming(key, new IncomingMonitor.Remote(runtime, signal.From)))
                 return;
             ForgetMonitor(key);
         }
@@ -217,7 +257,7 @@ internal sealed class RemoteSignals(ProcessRuntime runtime)
         ProcessCell? cell;
         lock (gate)
             remotelyMonitored.Remove(key, out cell);
-        cell?.RemoveMonitor(key);
+        cell?.Monitors.RemoveIncoming(key);
     }
 
     /// <summary>Removes a monitor of another node that has been notified.</summary>
@@ -232,6 +272,6 @@ internal sealed class RemoteSignals(ProcessRuntime runtime)
         if (watcher.Number == 0)
             TakeWaiter(reference)?.TrySetResult(reason);
         else
-            runtime.Find(watcher)?.OnDown(reference, reason);
+            runtime.Find(watcher)?.Monitors.OnDown(reference, reason);
     }
 }

@@ -41,8 +41,27 @@ internal sealed class StreamHost(ProcessCell cell)
         return ended;
     }
 
+    /// <summary>
+    /// Runs the continuation of an await in a stream, as a message or while the process ends. Thread-safe.
+    /// </summary>
+    public void PostContinuation(ContinuationMessage message)
+    {
+        if (cell.Post(message) == PostResult.Accepted)
+            return;
+        lock (cell)
+        {
+            if (cell.Phase != ProcessPhase.Dead)
+            {
+                AddLate(message);
+                return;
+            }
+        }
+
+        cell.Runtime.Scheduler.Queue(message);
+    }
+
     /// <summary>Adds a continuation that came after the mailbox was closed.</summary>
-    public void AddLate(ContinuationMessage message)
+    private void AddLate(ContinuationMessage message)
     {
         late.Enqueue(message);
         if (ending is null || lateRuns)

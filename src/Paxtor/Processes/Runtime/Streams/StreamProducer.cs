@@ -93,7 +93,7 @@ internal abstract class StreamProducer : ProcessMessage
         Interlocked.MemoryBarrier();
         if (!Interlocked.Exchange(ref waitsForCredit, false) || Cell is not { } cell)
             return;
-        cell.PostContinuation(
+        cell.Streams.PostContinuation(
             new ContinuationMessage(cell.Streams.Context, static s => ((StreamProducer)s!).Pump(), this)
         );
     }

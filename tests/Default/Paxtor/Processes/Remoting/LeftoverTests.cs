@@ -34,7 +34,7 @@ public sealed class LeftoverTests
             )
         );
         ProcessRuntime there = cluster["c2@sim"].ProcessRuntime!;
-        Assert.Equal(1, there.Find(pid)!.MonitorCounts.Others);
+        Assert.Equal(1, there.Find(pid)!.Monitors.Counts.Others);
         Assert.Equal("1 waits for exits", node.ProcessRuntime!.Leftovers);
 
         Run(cluster, node, async () => await node.Processes.Get<ICounter>(name).ExitAsync(null));

@@ -25,7 +25,7 @@ public sealed class LinkOrderTests
         lock (neighbour)
         {
             far.Processes.Exit(exiting.Pid, ExitReason.Shutdown);
-            Assert.True(SpinWait.SpinUntil(() => !exiting.OnLink(starter.Pid), Wait.Limit));
+            Assert.True(SpinWait.SpinUntil(() => !exiting.LinkTable.OnLink(starter.Pid), Wait.Limit));
             far.ProcessRuntime.Signals.OnSignal(new ProcessSignal(SignalKind.Link, starter.Pid, exiting.Pid));
         }
 

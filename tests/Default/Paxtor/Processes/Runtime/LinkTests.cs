@@ -115,19 +115,19 @@ public sealed class LinkTests
         Pid quick = new("far@localhost", 1, 1),
             other = new("far@localhost", 1, 2),
             again = new("far@localhost", 1, 3);
-        starter.BeginLinkedStart();
-        starter.BeginLinkedStart();
-        starter.BeginLinkedStart();
-        starter.OnUnlink(quick);
-        starter.OnUnlink(again);
-        starter.OnLink(again);
-        starter.EndLinkedStart(quick);
+        starter.LinkTable.BeginLinkedStart();
+        starter.LinkTable.BeginLinkedStart();
+        starter.LinkTable.BeginLinkedStart();
+        starter.LinkTable.OnUnlink(quick);
+        starter.LinkTable.OnUnlink(again);
+        starter.LinkTable.OnLink(again);
+        starter.LinkTable.EndLinkedStart(quick);
         Assert.Equal([again], starter.Linked);
-        starter.EndLinkedStart(again);
-        starter.EndLinkedStart(null);
+        starter.LinkTable.EndLinkedStart(again);
+        starter.LinkTable.EndLinkedStart(null);
         Assert.Equal([again], starter.Linked);
-        starter.OnLinkExit(quick, ExitReason.Custom("unseen"));
-        starter.OnLinkExit(other, ExitReason.Custom("unseen"));
+        starter.LinkTable.OnLinkExit(quick, ExitReason.Custom("unseen"));
+        starter.LinkTable.OnLinkExit(other, ExitReason.Custom("unseen"));
         Assert.True(await node.Processes.IsAliveAsync(a));
     }
 }

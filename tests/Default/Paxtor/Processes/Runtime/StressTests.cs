@@ -128,7 +128,7 @@ public sealed class StressTests
         while (fired < watched)
             (fired, takenBack, twice) = await watcher.FiredAsync();
         Assert.Equal((watched, asked - watched, 0), (fired, takenBack, twice));
-        Assert.Equal((0, 0), node.Runtime.Find(pid)!.MonitorCounts);
+        Assert.Equal((0, 0), node.Runtime.Find(pid)!.Monitors.Counts);
     }
 
     [Fact]

@@ -246,7 +246,7 @@ public sealed class CrossClusterLinkTests
             new JobOptions { Output = TextWriter.Null }
         );
         await Application.LinkProcessesEndedAsync(network.MasterNode.Node);
-        Assert.True(((ProcessCell)caller.Context).HasLinkOrItsExit(job));
+        Assert.True(((ProcessCell)caller.Context).LinkTable.HasLinkOrItsExit(job));
         caller.Context.Unlink(job);
         free.SetResult();
         await app.NothingMoreAsync(caller);
