@@ -40,7 +40,7 @@ catch (FileNotFoundException e) when (e.FileName == CommandPlatform.Shell)
     return Output.Fail(ExitCodes.NotFound, e.Message);
 }
 
-if (EmbeddedOnly.Check(args, parsed) is { } refusal)
+if (EmbeddedOnly.Check(args, new CommandSources(parsed)) is { } refusal)
     return Output.Fail(ExitCodes.Configuration, refusal);
 if (UnknownOptions.Check(parsed) is { } unknown)
     return Output.Fail(ExitCodes.Usage, ParserErrors.Hide(unknown, args));

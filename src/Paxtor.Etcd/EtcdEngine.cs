@@ -49,13 +49,9 @@ internal sealed class EtcdEngine : StoreEngine
         return store;
     }
 
-    internal override SettingOrigin ReadServers()
-    {
-        EtcdOptions options = read();
-        return SettingOrigin.Of(options.Endpoints, options.EndpointsOrigin);
-    }
+    internal override SettingOrigin ReadServers() => read().EndpointList.FindOrigin();
 
-    internal override IEnumerable<string> ReadTolerated() => read().Ignored;
+    internal override IEnumerable<string> ReadTolerated() => read().Findings.Tolerated;
 
     private EtcdSettings Read(string cluster, TimeSpan requestTimeout, ILogger? logger = null)
     {
@@ -89,16 +85,16 @@ internal static class EtcdBinding
                 $"The section {section.Path} is missing. Set {section.Path}:Endpoints to the client URLs of etcd's members."
             );
         EtcdOptions options = new();
-        SettingBinder binder = new();
-        binder.BindAll(section, options);
-        binder.BindAll(section.GetSection(nameof(EtcdOptions.Limits)), options.Limits);
-        if (binder.Problems.Count > 0)
-            throw new PaxtorConfigurationException(string.Join(' ', binder.Problems));
-        options.Ignored = binder.Ignored;
-        SettingOrigin? origin = LayeredList.Read(section, nameof(EtcdOptions.Endpoints));
-        options.EndpointsOrigin = (origin is { Entries: [], Merged: { } merged } ? merged : origin)?.Fill(
-            options.Endpoints
-        );
+        SettingBinder binder = new(options.Findings);
+        binder.Bind(section, options);
+        binder.Bind(section.GetSection(nameof(EtcdOptions.Limits)), options.Limits);
+        // The validator applies Strict to what is tolerated.
+        options.Findings.ThrowIfInvalid(isStrict: false);
+
+        // As for voters in CompatibilityFallbacks: a configuration may rely on [] changing nothing.
+        SettingOrigin? merged = options.EndpointList.Loaded?.Merged;
+        if (options.Endpoints.Count == 0 && merged is not null)
+            options.EndpointList.Load(merged);
         return options;
     }
 }

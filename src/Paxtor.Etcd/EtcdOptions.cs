@@ -27,13 +27,13 @@ public sealed class EtcdOptions
     /// <para>The node keeps one connection per member, or up to eight if the member limits concurrent streams. Each has
     /// two dedicated threads.</para>
     /// </remarks>
-    public IList<string> Endpoints { get; } = [];
+    public IList<string> Endpoints => EndpointList;
 
-    /// <summary>Where <see cref="Endpoints"/> were read. Null if only code has set them.</summary>
-    internal SettingOrigin? EndpointsOrigin { get; set; }
+    /// <summary><see cref="Endpoints"/>, with their source.</summary>
+    internal SettingList EndpointList { get; } = [];
 
-    /// <summary>One message for each key of the section that was skipped.</summary>
-    internal IReadOnlyList<string> Ignored { get; set; } = [];
+    /// <summary>What the binder has found in the section.</summary>
+    internal SettingFindings Findings { get; } = new();
 
     /// <summary>
     /// Whether to allow <c>http://</c> endpoints on other machines, which sends keys and the password unencrypted. The

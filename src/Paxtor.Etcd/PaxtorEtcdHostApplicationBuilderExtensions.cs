@@ -29,7 +29,7 @@ public static class PaxtorEtcdHostApplicationBuilderExtensions
         string section = name is null ? EtcdOptions.SectionName : $"{PaxtorOptions.SectionName}:{name}:Etcd";
         builder.Services.Configure<PaxtorOptions>(name ?? Options.Options.DefaultName, options =>
         {
-            if (options.Read.Connection is null)
+            if (options.Sources.ConnectionKey is null)
                 options.UseEtcd(builder.Configuration.GetSection(section));
         });
         return builder;

@@ -53,8 +53,9 @@ internal static class DashboardCommand
             if (!Running.AspNetCore.IsPresent)
                 return await Running.AspNetCore.RunAgainAsync().ConfigureAwait(false);
 
-            PaxtorOptions options = client.Cluster.ReadOrFind(parsed);
-            client.Engine.Apply(parsed, options);
+            CommandSources sources = ProjectSettings.Load(parsed);
+            PaxtorOptions options = ClusterOptions.ReadClient(sources);
+            EngineOptions.Apply(sources, options);
             MemberSigner? signer = ReadSigner(parsed.GetValue(data), options);
             return await client
                 .RunAsync(parsed, options, audit: true, cancellationToken, ShowAsync)

@@ -22,21 +22,22 @@ internal static class DemoCommand
     public static Command Create()
     {
         Option<bool> open = new("--open", "-o") { Description = "Open the dashboard, and keep the cluster running." };
-        Option<string?> engine = EngineOptions.Engine();
+        Option<string?> engine = (Option<string?>)CommandSettings.Engine.CreateOption();
         engine.Description =
             "'quorum' (the default): built-in Raft; 'etcd' or 'postgres': servers that the demo starts. With a "
             + "connection string, it uses a temporary schema in that database instead, which needs CREATE.";
         Option<bool> verbose = new("--verbose") { Description = "Print every lock grant and every check." };
         Command command = new("demo", Description) { open, engine, verbose };
-        PostgresOptions postgres = new();
-        Array.ForEach(postgres.Connection, command.Add);
+        CommandSetting[] connection = [CommandSettings.PostgresConnection, CommandSettings.PostgresPasswordFile];
+        command.AddSettings(connection);
         return CommandErrors.SetAction(command, async (result, cancellationToken) =>
         {
             string chosen = EngineOptions.Canonical(result.GetValue(engine)) ?? "quorum";
-            Option? given = Array.Find(postgres.Connection, o => result.GetResult(o) is not null);
+            CommandSources sources = new(result);
+            CommandSetting? given = Array.Find(connection, sources.IsOnCommandLine);
             if (given is not null && chosen != EngineOptions.Postgres)
-                throw new PaxtorConfigurationException($"{given.Name} needs --engine postgres.");
-            bool isGiven = (given?.Name ?? Variables.ReadClean(PostgresOptions.ConnectionVariable)) is not null;
+                throw new PaxtorConfigurationException($"{given.Flag} needs --engine postgres.");
+            bool isGiven = given is not null || CommandSettings.PostgresConnection.IsInEnvironment;
             if (result.GetValue(open) && !Running.AspNetCore.IsPresent)
                 return await Running.AspNetCore.RunAgainAsync().ConfigureAwait(false);
             bool color = !Console.IsOutputRedirected && Environment.GetEnvironmentVariable("NO_COLOR") is null or "";
@@ -45,7 +46,7 @@ internal static class DemoCommand
             DemoEngine Engine(string folder) =>
                 chosen == EngineOptions.Etcd ? new DemoEtcd(folder, events)
                 : chosen != EngineOptions.Postgres ? new DemoQuorum(folder, events)
-                : new DemoPostgres(folder, events, isGiven ? postgres.Read(result) : null);
+                : new DemoPostgres(folder, events, isGiven ? EngineOptions.ReadPostgres(sources) : null);
             return await new DemoRun(narrator, events, Engine, result.GetValue(open))
                 .RunAsync(cancellationToken)
                 .ConfigureAwait(false);
@@ -82,8 +83,8 @@ internal static class DemoCommand
         Option<string> name = new("--name") { Required = true };
         Option<string?> quorum = new("--quorum");
         Option<string?> endpoints = new("--endpoints");
-        PostgresOptions postgres = new();
-        Array.ForEach<Option>([name, quorum, endpoints, .. postgres.All], command.Add);
+        Array.ForEach<Option>([name, quorum, endpoints], command.Add);
+        command.AddSettings(CommandSettings.OfPostgres);
         command.Hidden = true;
         return CommandErrors.SetAction(command, (result, _) => run(result, o => Configure(result, o)));
 
@@ -95,7 +96,7 @@ internal static class DemoCommand
             else if (result.GetValue(quorum) is { } voters)
                 options.Quorum.Add(voters);
             else
-                options.UsePostgreSql(postgres.Read(result));
+                options.UsePostgreSql(EngineOptions.ReadPostgres(new CommandSources(result)));
         }
     }
 }

@@ -40,14 +40,15 @@ internal static class StatusCommand
         Client client = new(command);
         return CommandErrors.SetAction(command, (parsed, cancellationToken) =>
         {
-            PaxtorOptions options = client.Cluster.ReadOrFind(parsed);
-            if (options.Quorum.Count > 0 && client.Engine.IsEtcdByVariable(parsed))
+            CommandSources sources = ProjectSettings.Load(parsed);
+            PaxtorOptions options = ClusterOptions.ReadClient(sources);
+            if (options.Quorum.Count > 0 && EngineOptions.IsEtcdByVariable(sources))
                 Output.Warn("PAXTOR_ENGINE is 'etcd', but voters are given; asking those. Add --engine quorum.");
             else
-                client.Engine.Apply(parsed, options);
+                EngineOptions.Apply(sources, options);
             return client.RunAsync(parsed, options, audit: false, cancellationToken, async call =>
             {
-                TimeSpan timeout = ClusterOptions.Seconds("--timeout", parsed.GetValue(wait));
+                TimeSpan timeout = Seconds.ToTime("--timeout", parsed.GetValue(wait));
                 ClusterView view = options.Engine is PostgresEngine postgres
                     ? await PostgresStatus.ReadAsync(call, postgres, timeout).ConfigureAwait(false)
                     : ClusterView.Of(options.Cluster, await PollAsync(call, timeout).ConfigureAwait(false));

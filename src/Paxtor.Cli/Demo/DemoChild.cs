@@ -40,7 +40,7 @@ internal sealed class DemoChild : IAsyncDisposable
     {
         ProcessStartInfo info = Self.Start(arguments);
         info.Environment[DemoSettings.DiagnosticsVariable] = "0";
-        info.Environment[Commands.PostgresOptions.ConnectionVariable] = connectionString;
+        info.Environment[Commands.CommandSettings.PostgresConnection.Variable!] = connectionString;
         info.RedirectStandardInput = true;
         info.RedirectStandardOutput = true;
         info.RedirectStandardError = true;

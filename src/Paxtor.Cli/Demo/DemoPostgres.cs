@@ -34,8 +34,8 @@ internal sealed class DemoPostgres : DemoEngine
 
     public override string[] WorkerArguments =>
         database.PasswordFile is { } file
-            ? [PostgresOptions.SchemaOption, name, "--postgres-password-file", file]
-            : [PostgresOptions.SchemaOption, name];
+            ? [CommandSettings.PostgresSchema.Flag!, name, "--postgres-password-file", file]
+            : [CommandSettings.PostgresSchema.Flag!, name];
 
     public override string? ConnectionString => database.ConnectionString;
 

@@ -26,7 +26,8 @@ internal sealed class DatabaseChoice(IConfiguration? configuration, string node,
     /// <exception cref="PaxtorConfigurationException">It is missing or wrong.</exception>
     public Database Read(string? text)
     {
-        if (TypedText.Unpad(text) is not { } clean)
+        string? clean = TypedText.Unpad(text);
+        if (clean is null)
             throw new PaxtorConfigurationException(
                 "The code passes a null or empty connection string for PostgreSQL. Check the setting that it comes "
                     + $"from. It looks like {ConnectionText.Example}."
@@ -35,7 +36,7 @@ internal sealed class DatabaseChoice(IConfiguration? configuration, string node,
             return Database.Of(clean, SettingOrigin.Code, "The connection string for PostgreSQL");
         return ReadNamed(clean)
             ?? throw new PaxtorConfigurationException(
-                $"{Strings}:{clean} is missing. Set it like {ConnectionText.Example}.{Others()}"
+                $"{Strings}:{clean} is missing. Set it like {ConnectionText.Example}.{SuggestOthers()}"
             );
     }
 
@@ -45,25 +46,25 @@ internal sealed class DatabaseChoice(IConfiguration? configuration, string node,
     /// <exception cref="PaxtorConfigurationException">A source is wrong, or two disagree.</exception>
     public Database? Choose(Database? code, string? text)
     {
-        Database? inSection = TypedText.Unpad(text) is { } clean
-            ? ReadNamed(clean) ?? Database.Of(clean, SectionKey)
-            : null;
-        string? own = configuration?[NodeKey];
-        // An application may have a database of its own with the name of its cluster.
-        bool isForPaxtor =
-            node.Length == 0 || (code is null && (inSection is null || ConnectionText.IsOfPostgreSql(own)));
-        Database? inStrings = isForPaxtor && TypedText.Unpad(own) is not null ? Database.Of(own, NodeKey) : null;
-        if ((code ?? inStrings ?? inSection) is not { } chosen)
+        Database? inSection = ReadSection(text);
+        string? nodeString = configuration?[NodeKey];
+        // With AddPaxtor("orders"), ConnectionStrings:orders may be the application's own database, even another kind.
+        bool isForNamedNode = code is null && (inSection is null || ConnectionText.IsOfPostgreSql(nodeString));
+        bool isForPaxtor = node.Length == 0 || isForNamedNode;
+        Database? inStrings = isForPaxtor && SettingText.IsSet(nodeString) ? Database.Of(nodeString, NodeKey) : null;
+        Database? chosen = code ?? inStrings ?? inSection;
+        if (chosen is null)
         {
+            if (nodeString is null && text is null)
+                return null;
             // Probably a variable that the deployment has left empty. Another database must not stand in.
-            return (own ?? text) is null
-                ? null
-                : throw new PaxtorConfigurationException(
-                    $"{(own is null ? SectionKey : NodeKey)} is empty. Set it like {ConnectionText.Example}."
-                );
+            throw new PaxtorConfigurationException(
+                $"{(nodeString is null ? SectionKey : NodeKey)} is empty. Set it like {ConnectionText.Example}."
+            );
         }
 
-        if (Array.Find([inStrings, inSection], d => d?.IsSameAs(chosen) == false) is { } other)
+        Database? other = Array.Find([inStrings, inSection], database => database?.IsSameAs(chosen) == false);
+        if (other is not null)
             throw new PaxtorConfigurationException(
                 $"Two PostgreSQL databases are set for Paxtor: {chosen} from {chosen.Source}, and {other} from "
                     + $"{other.Source}. Nodes on different databases share no locks, so remove one of them."
@@ -82,14 +83,14 @@ internal sealed class DatabaseChoice(IConfiguration? configuration, string node,
         // It comes first because it may log in with a token, which its connection string lacks.
         if (registered is not null && node.Length == 0)
             found.Insert(0, Database.Of(registered, Registered));
-        if (found is [var first, ..] && found.TrueForAll(first.IsSameAs))
-            return first;
+        if (found.Count > 0 && found.TrueForAll(found[0].IsSameAs))
+            return found[0];
         throw new PaxtorConfigurationException(
             found.Count > 0
                 ? "No PostgreSQL database is set for Paxtor, and the application has several: "
                     + $"{string.Join(", ", found.Select(static d => SettingText.Show(d.Source)))}. {Remedy()}"
                 : $"No PostgreSQL database is set for Paxtor. Set {(configuration is null ? SectionKey : NodeKey)} "
-                    + $"like {ConnectionText.Example}.{Others()}"
+                    + $"like {ConnectionText.Example}.{SuggestOthers()}"
         );
     }
 
@@ -101,18 +102,30 @@ internal sealed class DatabaseChoice(IConfiguration? configuration, string node,
     private string Remedy() =>
         $"Set {NodeKey}, or pass the name of a connection string or a data source to UsePaxtorPostgreSql.";
 
-    private Database? ReadNamed(string name) =>
-        ConnectionText.IsName(name) && configuration?.GetConnectionString(name) is { } text
-            ? Database.Of(text, $"{Strings}:{name}")
-            : null;
+    private Database? ReadSection(string? text)
+    {
+        string? clean = TypedText.Unpad(text);
+        if (clean is null)
+            return null;
+        return ReadNamed(clean) ?? Database.Of(clean, SectionKey);
+    }
+
+    private Database? ReadNamed(string name)
+    {
+        string? text = ConnectionText.IsName(name) ? configuration?.GetConnectionString(name) : null;
+        return text is null ? null : Database.Of(text, $"{Strings}:{name}");
+    }
+
+    private IEnumerable<IConfigurationSection> AllStrings() => configuration?.GetSection(Strings).GetChildren() ?? [];
 
     private IEnumerable<IConfigurationSection> Candidates() =>
-        configuration?.GetSection(Strings).GetChildren().Where(static s => ConnectionText.IsOfPostgreSql(s.Value))
-        ?? [];
+        AllStrings().Where(static s => ConnectionText.IsOfPostgreSql(s.Value));
 
-    private string Others() =>
-        configuration?.GetSection(Strings).GetChildren().Select(static s => SettingText.Show(s.Key)).ToArray()
-            is [_, ..] names
-            ? $" Or pass the name of another connection string to UsePaxtorPostgreSql: {string.Join(", ", names)}."
-            : "";
+    private string SuggestOthers()
+    {
+        string[] names = [.. AllStrings().Select(static s => SettingText.Show(s.Key))];
+        if (names.Length == 0)
+            return "";
+        return $" Or pass the name of another connection string to UsePaxtorPostgreSql: {string.Join(", ", names)}.";
+    }
 }

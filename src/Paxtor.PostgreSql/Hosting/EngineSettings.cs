@@ -47,7 +47,12 @@ internal sealed record EngineSettings(
     /// <summary>Reads settings that come from code alone.</summary>
     /// <exception cref="PaxtorConfigurationException">A setting is wrong.</exception>
     public static EngineSettings Read(PostgreSqlEngineOptions options, string cluster, TimeSpan requestTimeout) =>
-        Read(new EngineSources(new SettingsRead()) { Options = options }, cluster, requestTimeout, NullLogger.Instance);
+        Read(
+            new EngineSources(new SettingSources()) { Options = options },
+            cluster,
+            requestTimeout,
+            NullLogger.Instance
+        );
 
     /// <exception cref="PaxtorConfigurationException">A setting is wrong.</exception>
     public static EngineSettings Read(EngineSources sources, string cluster, TimeSpan requestTimeout, ILogger log)

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Configuration;
 using Npgsql;
-using Paxtor.Foundation.Text;
 using Paxtor.Hosting;
 using Paxtor.Node;
 
@@ -11,7 +10,7 @@ namespace Paxtor.PostgreSql;
 /// the order of the calls does not matter, and a test cluster can replace an engine that lacks its settings.
 /// </summary>
 /// <param name="node">What the node has read of its configuration.</param>
-internal sealed class EngineSources(SettingsRead node)
+internal sealed class EngineSources(SettingSources node)
 {
     public const string SectionKey = "PostgreSql";
 
@@ -36,27 +35,19 @@ internal sealed class EngineSources(SettingsRead node)
     /// <exception cref="PaxtorConfigurationException">It holds an unknown setting or a wrong value.</exception>
     public static PostgreSqlEngineOptions Bind(IConfigurationSection section)
     {
-        if (TypedText.Unpad(section.Value) is not null)
+        if (SettingText.IsSet(section.Value))
             throw new PaxtorConfigurationException(
                 $"{section.Path} is a section, and takes no value. Set {section.Path}:ConnectionString."
             );
         PostgreSqlEngineOptions options = new();
-        SettingBinder binder = new();
-        string[] names = SettingBinder.NamesOf<PostgreSqlEngineOptions>();
-        foreach (IConfigurationSection unknown in binder.Bind(section, options))
-            binder.Problems.Add(
-                unknown.Key.Equals(nameof(options.DataSource), StringComparison.OrdinalIgnoreCase)
-                    ? $"Unknown setting '{unknown.Path}'. It can be set only in code."
-                    : SettingNames.Unknown(
-                        unknown,
-                        names,
-                        " The host, user and password belong in the connection string."
-                    )
-            );
-        binder.Problems.AddRange(binder.Ignored);
-        return binder.Problems.Count == 0
-            ? options
-            : throw new PaxtorConfigurationException(string.Join(' ', binder.Problems));
+        SettingFindings findings = new();
+        new SettingBinder(findings).Bind(
+            section,
+            options,
+            " The host, user and password belong in the connection string."
+        );
+        findings.ThrowIfInvalid(isStrict: true);
+        return options;
     }
 
     /// <summary>Reads the sources as they are now. Thread-safe.</summary>
@@ -65,48 +56,32 @@ internal sealed class EngineSources(SettingsRead node)
     {
         IConfigurationSection? section = Section;
         PostgreSqlEngineOptions bound = section is null ? new() : Bind(section);
-        DatabaseChoice choice = new(section is null ? null : ConfigurationLayer.RootOf(section), node.Name, Path);
-        Database? named = choice.Choose(Argument?.Invoke(choice) ?? ReadOptions(choice), bound.ConnectionString);
-        Database database = named ?? choice.Discover(Registered?.Invoke());
-        return new EngineChoice(
+        DatabaseChoice databases = new(ConfigurationLayer.RootOf(section), node.Name, Path);
+        Database? named = databases.Choose(ReadDatabaseFromCode(databases), bound.ConnectionString);
+        Database database = named ?? databases.Discover(Registered?.Invoke());
+        EngineChoice choice = new(
             database,
-            ReadSchema(bound),
+            EngineRules.ReadSchema(bound, Options ?? new(), Path),
             SettingText.CleanPath(Options?.PasswordFile) ?? SettingText.CleanPath(bound.PasswordFile),
             Path,
-            named is null ? choice.DescribeGuess(database) : null
-        ).Check();
+            named is null ? databases.DescribeGuess(database) : null
+        );
+        EngineRules.CheckDatabase(choice);
+        return choice;
     }
 
-    private Database? ReadOptions(DatabaseChoice choice) =>
-        Options switch
-        {
-            { DataSource: not null, ConnectionString: not null } => throw new PaxtorConfigurationException(
-                $"{Path}:ConnectionString and {Path}:DataSource are both set. Remove one of them."
-            ),
-            { DataSource: { } dataSource } => Database.Of(dataSource, SettingOrigin.Code),
-            { ConnectionString: { } text } => choice.Read(text),
-            _ => null,
-        };
-
-    private string ReadSchema(PostgreSqlEngineOptions bound)
+    private Database? ReadDatabaseFromCode(DatabaseChoice databases)
     {
-        const string Usual = PostgreSqlEngineOptions.DefaultSchema;
-        string inSection = CheckSchema(bound.Schema);
-        string inCode = Options is null ? Usual : CheckSchema(Options.Schema);
-        if (inCode != Usual && inSection != Usual && inCode != inSection)
+        if (Argument is not null)
+            return Argument(databases);
+        NpgsqlDataSource? dataSource = Options?.DataSource;
+        string? text = Options?.ConnectionString;
+        if (dataSource is not null && text is not null)
             throw new PaxtorConfigurationException(
-                $"{Path}:Schema is '{inSection}', but the code sets '{inCode}'. Nodes on different schemas share no "
-                    + "locks, so remove one of them."
+                $"{Path}:ConnectionString and {Path}:DataSource are both set. Remove one of them."
             );
-        return inCode == Usual ? inSection : inCode;
-    }
-
-    /// <summary>An empty name is no request for the default: it may be a variable that other nodes have.</summary>
-    private string CheckSchema(string? text)
-    {
-        string schema = TypedText.Unpad(text) ?? "";
-        return PostgreSqlEngineScript.RefuseSchema(schema) is { } refusal
-            ? throw new PaxtorConfigurationException($"{Path}:Schema {refusal}")
-            : schema;
+        if (dataSource is not null)
+            return Database.Of(dataSource, SettingOrigin.Code);
+        return text is null ? null : databases.Read(text);
     }
 }

@@ -133,15 +133,17 @@ public static class PaxtorPostgreSqlHostApplicationBuilderExtensions
             string[] nodes = NodesOf(services);
             // Otherwise the node that was meant would, in Development, be a cluster by itself.
             if (!nodes.Contains(call.Node, StringComparer.Ordinal))
-                return new ConfigureNamedOptions<PaxtorOptions>(null, o => o.Read.Problems.Add(Unmatched(call, nodes)));
+                return new ConfigureNamedOptions<PaxtorOptions>(null, o =>
+                    o.Sources.Findings.Errors.Add(Unmatched(call, nodes))
+                );
             return new ConfigureNamedOptions<PaxtorOptions>(call.Node, options =>
             {
-                options.Read.Name = call.Node;
-                options.Read.Section ??= builder.Configuration.GetSection(
+                options.Sources.Name = call.Node;
+                options.Sources.Section ??= builder.Configuration.GetSection(
                     PaxtorOptions.SectionName + (call.Node.Length > 0 ? $":{call.Node}" : "")
                 );
                 options.Use(
-                    new EngineSources(options.Read)
+                    new EngineSources(options.Sources)
                     {
                         Argument = call.Argument,
                         Registered = services.GetService<NpgsqlDataSource>,

@@ -20,7 +20,7 @@ public static class UsePostgreSqlExtensions
     public static PaxtorOptions UsePostgreSql(this PaxtorOptions options, string? connectionString)
     {
         ArgumentNullException.ThrowIfNull(options);
-        return options.Use(new EngineSources(options.Read) { Argument = choice => choice.Read(connectionString) });
+        return options.Use(new EngineSources(options.Sources) { Argument = choice => choice.Read(connectionString) });
     }
 
     /// <summary>Uses a PostgreSQL database instead of the embedded quorum, through a data source.</summary>
@@ -41,7 +41,7 @@ public static class UsePostgreSqlExtensions
     {
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(postgreSql);
-        return options.Use(new EngineSources(options.Read) { Options = postgreSql });
+        return options.Use(new EngineSources(options.Sources) { Options = postgreSql });
     }
 
     /// <summary>
@@ -57,7 +57,7 @@ public static class UsePostgreSqlExtensions
     {
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(section);
-        return options.Use(new EngineSources(options.Read) { ChosenSection = section });
+        return options.Use(new EngineSources(options.Sources) { ChosenSection = section });
     }
 
     internal static PaxtorOptions Use(this PaxtorOptions options, EngineSources sources)

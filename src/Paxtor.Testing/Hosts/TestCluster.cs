@@ -206,7 +206,7 @@ public sealed class TestCluster : IAsyncDisposable
     /// <summary>Changes the settings of a node so that it joins this cluster.</summary>
     internal void Configure(PaxtorOptions options, string name)
     {
-        options.Read.Warning = EngineSetting.IgnoredConnection(options);
+        options.Sources.ConnectionWarning = EngineSetting.IgnoredConnection(options);
         TestEngine engine = new(this, options.Engine?.Setting ?? nameof(TestCluster));
         options.ClearDeployment();
         (options.Engine, options.Name, options.Listen) = (engine, name, MemoryNetwork.Endpoint);

@@ -6,8 +6,11 @@ using Paxtor.Node;
 namespace Paxtor.Hosting;
 
 /// <summary>Reads the settings of a node from its configuration section and its connection string.</summary>
-internal sealed class ConfigurationBinding(string name, IConfiguration configuration, IReadOnlyList<string> sections)
-    : IConfigureNamedOptions<PaxtorOptions>
+internal sealed class ConfigurationBinding(
+    string name,
+    IConfiguration configuration,
+    IReadOnlyList<string> nodeSections
+) : IConfigureNamedOptions<PaxtorOptions>
 {
     public void Configure(PaxtorOptions options) => Configure(Options.DefaultName, options);
 
@@ -18,14 +21,14 @@ internal sealed class ConfigurationBinding(string name, IConfiguration configura
         // Two clusters of one application must have different names.
         if (name.Length > 0)
             options.Cluster = name;
-        options.Read.Name = name;
-        options.Read.Section = configuration as IConfigurationSection;
-        if (options.Read.Section is { } own && ConfigurationLayer.RootOf(own) is { } root)
+        IConfigurationSection? section = configuration as IConfigurationSection;
+        options.Sources.Name = name;
+        options.Sources.Section = section;
+        IConfigurationRoot? root = ConfigurationLayer.RootOf(section);
+        if (section is not null && root is not null)
         {
-            string? strict = root[$"{PaxtorOptions.SectionName}:{nameof(options.Strict)}"];
-            if (bool.TryParse(TypedText.Unpad(strict), out bool isStrict))
-                options.Strict = isStrict;
-            FindByteOrderMarks(root, own.Path, options.Read);
+            InheritStrict(root, options);
+            FindByteOrderMarks(root, section.Path, options.Sources.Findings);
         }
 
         try
@@ -38,6 +41,14 @@ internal sealed class ConfigurationBinding(string name, IConfiguration configura
         }
     }
 
+    /// <summary>A named node takes <c>Paxtor:Strict</c>, unless its own section overrides that.</summary>
+    private static void InheritStrict(IConfigurationRoot root, PaxtorOptions options)
+    {
+        string? strict = root[$"{PaxtorOptions.SectionName}:{nameof(options.Strict)}"];
+        if (bool.TryParse(TypedText.Unpad(strict), out bool isStrict))
+            options.Strict = isStrict;
+    }
+
     private IConfiguration ApplyConnectionString(PaxtorOptions options)
     {
         try
@@ -46,49 +57,54 @@ internal sealed class ConfigurationBinding(string name, IConfiguration configura
         }
         catch (PaxtorConfigurationException e)
         {
-            options.Read.ConnectionError = e.Message;
+            options.Sources.ConnectionError = e.Message;
             return configuration;
         }
     }
 
     /// <summary>Finds variables that are ignored because their names begin with a file's byte order mark.</summary>
-    private void FindByteOrderMarks(IConfigurationRoot root, string section, SettingsRead read)
+    private void FindByteOrderMarks(IConfigurationRoot root, string section, SettingFindings findings)
     {
         string connection = ConnectionString.KeyOf(name);
         // Without one of these, the node could be a cluster by itself.
         string[] vital = [$"{section}:Quorum", $"{section}:Found", $"{section}:PostgreSql", connection];
-        foreach (
-            (string marked, string? value) in new[] { section, connection }.SelectMany(p =>
-                root.GetSection("\uFEFF" + p).AsEnumerable()
-            )
-        )
+        IConfigurationSection[] marked = [root.GetSection("\uFEFF" + section), root.GetSection("\uFEFF" + connection)];
+        foreach ((string markedKey, string? value) in marked.SelectMany(static s => s.AsEnumerable()))
         {
             if (value is null)
                 continue;
-            string key = marked[1..];
-            bool isVital =
-                Array.Exists(vital, v => key.StartsWith(v, StringComparison.OrdinalIgnoreCase))
-                && TypedText.Unpad(value) != TypedText.Unpad(root[key]);
-            (isVital ? read.Problems : read.Tolerated).Add(
+            string key = markedKey[1..];
+            string message =
                 $"The name of {key} begins with a byte order mark, so .NET ignores it. Save the environment file as "
-                    + "UTF-8 without BOM."
-            );
+                + "UTF-8 without BOM.";
+            bool isVital = Array.Exists(vital, v => key.StartsWith(v, StringComparison.OrdinalIgnoreCase));
+            bool isValueLost = TypedText.Unpad(value) != TypedText.Unpad(root[key]);
+            if (isVital && isValueLost)
+                findings.Errors.Add(message);
+            else
+                findings.Tolerated.Add(message);
         }
     }
 
     private void Bind(IConfiguration section, PaxtorOptions options)
     {
-        SettingBinder binder = new(sections);
-        options.Read.Unknown.AddRange(binder.Bind(section, options));
-        if (options.Locks is { } locks)
-            binder.BindAll(section.GetSection(nameof(options.Locks)), options.Locks = locks with { });
-        SettingBinder lenient = new(sections);
-        lenient.BindAll(section.GetSection(nameof(options.Processes)), options.Processes);
-        options.Read.Tolerated.AddRange([.. binder.Ignored, .. lenient.Ignored, .. lenient.Problems]);
-        options.Read.Problems.AddRange(binder.Problems);
-        SettingOrigin? read = LayeredList.Read(section, nameof(options.Quorum));
-        if (read is not null && (read.Entries.Count > 0 || options.Quorum.Count == 0))
-            options.QuorumOrigin = read.Fill(options.Quorum);
+        SettingFindings findings = options.Sources.Findings;
+        SettingBinder binder = new(findings, nodeSections);
+        options.Sources.UnknownKeys.AddRange(binder.BindKnown(section, options));
+        if (options.Locks is not null)
+        {
+            // The record is immutable to the application, which may therefore share it between nodes.
+            options.Locks = options.Locks with { };
+            binder.Bind(section.GetSection(nameof(options.Locks)), options.Locks);
+        }
+
+        // Earlier releases start in spite of mistakes in this section, so none is an error without Strict.
+        SettingFindings ofProcesses = new();
+        new SettingBinder(ofProcesses, nodeSections).Bind(
+            section.GetSection(nameof(options.Processes)),
+            options.Processes
+        );
+        findings.Tolerated.AddRange([.. ofProcesses.Tolerated, .. ofProcesses.Errors]);
     }
 }
 

@@ -2,7 +2,6 @@ using System.Reflection;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Configuration.Memory;
 using Paxtor.Foundation.DotNetPrivate;
-using Paxtor.Foundation.Text;
 using Paxtor.Node;
 
 namespace Paxtor.Hosting;
@@ -21,38 +20,40 @@ internal sealed record ConfigurationLayer(string Source, bool IsDocument, (strin
     private static readonly FieldInfo? RootOfSection = PrivateMembers.FindSectionRoot(typeof(ConfigurationSection));
 
     /// <summary>The text, or null if there is none or it is blank.</summary>
-    public string? Text =>
-        Array.Find(Values, static v => v.Key == TextKey && TypedText.Unpad(v.Value) is not null).Value;
+    public string? Text => Array.Find(Values, static v => v.Key == TextKey && SettingText.IsSet(v.Value)).Value;
 
     /// <summary>The items, with those that are blank.</summary>
     public (string Key, string? Value)[] Items => Array.FindAll(Values, static v => v.Key != TextKey);
 
     /// <summary>Reads a setting from each provider, the one with the lowest priority first.</summary>
-    public static IEnumerable<ConfigurationLayer> Read(IConfiguration configuration, string key) =>
-        configuration switch
+    public static IEnumerable<ConfigurationLayer> Read(IConfiguration configuration, string key)
+    {
+        if (configuration is IConfigurationRoot root)
         {
-            ConfigurationManager { Sources: [MemoryConfigurationSource { InitialData: null }, ..] } manager =>
-                PlaceAssignments([.. ReadAll(manager, key)]),
-            IConfigurationRoot root => ReadAll(root, key),
-            IConfigurationSection section when RootOf(section) is { } root => Read(
-                root,
-                ConfigurationPath.Combine(section.Path, key)
-            ),
-            _ => [ReadMerged(configuration.GetSection(key))],
-        };
+            ConfigurationLayer[] layers = [.. root.Providers.SelectMany(provider => Read(provider, key))];
+            return RecordsAssignments(root) ? PlaceAssignments(layers) : layers;
+        }
+
+        IConfigurationSection setting = configuration.GetSection(key);
+        IConfigurationRoot? owner = RootOf(configuration as IConfigurationSection);
+        return owner is null ? [ReadMerged(setting)] : Read(owner, setting.Path);
+    }
 
     /// <summary>Returns the configuration that a section belongs to, or null if that is not known.</summary>
-    public static IConfigurationRoot? RootOf(IConfigurationSection section) =>
+    public static IConfigurationRoot? RootOf(IConfigurationSection? section) =>
         section is ConfigurationSection ? RootOfSection?.GetValue(section) as IConfigurationRoot : null;
 
-    private static IEnumerable<ConfigurationLayer> ReadAll(IConfigurationRoot root, string key) =>
-        root.Providers.SelectMany(provider => Read(provider, key));
+    /// <summary>Whether the first provider is the empty one with which a manager starts.</summary>
+    private static bool RecordsAssignments(IConfigurationRoot root) =>
+        root is ConfigurationManager manager
+        && manager.Sources.FirstOrDefault() is MemoryConfigurationSource first
+        && first.InitialData is null;
 
     /// <summary>
     /// Makes one layer of what code has assigned, and puts it after the providers that existed then.
     /// <c>configuration[key] = value</c> writes to all of them, and a manager's first provider holds nothing else.
     /// </summary>
-    private static IEnumerable<ConfigurationLayer> PlaceAssignments(ConfigurationLayer[] layers)
+    private static ConfigurationLayer[] PlaceAssignments(ConfigurationLayer[] layers)
     {
         ConfigurationLayer assigned = layers[0];
         int count = layers.TakeWhile(layer => !assigned.Values.Except(layer.Values).Any()).Count();
@@ -69,13 +70,16 @@ internal sealed record ConfigurationLayer(string Source, bool IsDocument, (strin
         if (provider is ChainedConfigurationProvider chained)
             return Read(chained.Configuration, path);
         List<(string Key, string? Value)> values = [];
-        foreach (
-            string key in provider.GetChildKeys([], path).Distinct(StringComparer.OrdinalIgnoreCase).Append(TextKey)
-        )
+        foreach (string key in provider.GetChildKeys([], path).Distinct(StringComparer.OrdinalIgnoreCase))
         {
-            if (provider.TryGet(PathOf(key), out string? value) || key != TextKey)
-                values.Add((key, value));
+            // An item that is a section has no value, but still takes up its index.
+            bool hasValue = provider.TryGet(PathOf(key), out string? item);
+            if (hasValue || key != TextKey)
+                values.Add((key, item));
         }
+
+        if (provider.TryGet(path, out string? text))
+            values.Add((TextKey, text));
 
         if (provider is not MemoryConfigurationProvider memory)
         {
@@ -84,18 +88,10 @@ internal sealed record ConfigurationLayer(string Source, bool IsDocument, (strin
         }
 
         List<string> assigned = [.. memory.Select(static pair => pair.Key)];
-        return
-        [
-            new ConfigurationLayer(
-                SettingOrigin.Code,
-                IsDocument: false,
-                [
-                    .. values.OrderBy(v =>
-                        assigned.FindIndex(a => a.Equals(PathOf(v.Key), StringComparison.OrdinalIgnoreCase))
-                    ),
-                ]
-            ),
-        ];
+        return [new ConfigurationLayer(SettingOrigin.Code, IsDocument: false, [.. values.OrderBy(OrderOfAssignment)])];
+
+        int OrderOfAssignment((string Key, string? Value) value) =>
+            assigned.FindIndex(key => key.Equals(PathOf(value.Key), StringComparison.OrdinalIgnoreCase));
 
         string PathOf(string key) => key == TextKey ? path : ConfigurationPath.Combine(path, key);
     }
@@ -106,7 +102,7 @@ internal sealed record ConfigurationLayer(string Source, bool IsDocument, (strin
         return new ConfigurationLayer(
             "the configuration",
             IsDocument: false,
-            setting.Value is { } text ? [.. items, (TextKey, text)] : items
+            setting.Value is null ? items : [.. items, (TextKey, setting.Value)]
         );
     }
 
@@ -121,11 +117,15 @@ internal sealed record ConfigurationLayer(string Source, bool IsDocument, (strin
             "CommandLineConfigurationProvider" => (SettingOrigin.CommandLine, false),
             nameof(ConnectionString) => (description, true),
             "JsonStreamConfigurationProvider" => ("a JSON stream", true),
-            _ when description.Split(" for '") is [_, var file] && file.LastIndexOf('\'') is > 0 and var end => (
-                file[..end],
-                true
-            ),
-            _ => (description, false),
+            _ => DescribeOther(description),
         };
+    }
+
+    /// <summary>A file provider describes itself as <c>JsonConfigurationProvider for 'a.json' (Optional)</c>.</summary>
+    private static (string Source, bool IsDocument) DescribeOther(string description)
+    {
+        string[] parts = description.Split(" for '");
+        int nameLength = parts.Length == 2 ? parts[1].LastIndexOf('\'') : 0;
+        return nameLength > 0 ? (parts[1][..nameLength], true) : (description, false);
     }
 }

@@ -1,7 +1,5 @@
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Options;
-using Paxtor.Foundation.Text;
 using Paxtor.Node;
 
 namespace Paxtor.Hosting;
@@ -10,34 +8,20 @@ namespace Paxtor.Hosting;
 /// Defaults for settings that a node does not need on a developer's machine. They apply only there. Otherwise each of
 /// three replicas without configuration would own every lock.
 /// </summary>
-internal sealed partial class DevelopmentDefaults(string name, IHostEnvironment? environment)
-    : IPostConfigureOptions<PaxtorOptions>
+internal static partial class DevelopmentDefaults
 {
     public const string Folder = ".paxtor";
 
-    public void PostConfigure(string? optionsName, PaxtorOptions options)
+    public static void Apply(PaxtorOptions options, string name, string contentRoot)
     {
-        if (!string.Equals(optionsName, name, StringComparison.Ordinal))
-            return;
-        ConnectionString.DropRepeatedVoters(options);
-        options.IsDevelopment = environment?.IsDevelopment();
-        ConnectionString.IgnoreIfUnneeded(options);
-        MergedVoters.UseIfNeeded(options);
-        if (environment?.IsDevelopment() != true)
-            return;
         options.Processes.VerifyRoundTrips ??= true;
         if (options.Engine is not null)
             return;
-        if (SettingText.Split(options.Quorum).Length == 0)
-            options.QuorumOrigin = new SettingOrigin([PaxtorOptions.SingleQuorum], "the defaults for Development").Fill(
-                options.Quorum
-            );
-        if (
-            IsSingle(options)
-            && options.Durability == DurabilityMode.Disk
-            && TypedText.Unpad(options.DataDirectory) is null
-        )
-            options.DataDirectory = Path.Combine(environment.ContentRootPath, Folder, name.Length > 0 ? name : "data");
+        if (options.QuorumList.IsBlank)
+            options.QuorumList.Load(new SettingOrigin([PaxtorOptions.SingleQuorum], "the defaults for Development"));
+        bool needsDirectory = QuorumSetting.IsSingle(options.Quorum) && options.Durability == DurabilityMode.Disk;
+        if (needsDirectory && !SettingText.IsSet(options.DataDirectory))
+            options.DataDirectory = Path.Combine(contentRoot, Folder, name.Length > 0 ? name : "data");
     }
 
     /// <summary>Keeps the default data directory out of version control.</summary>
@@ -60,10 +44,6 @@ internal sealed partial class DevelopmentDefaults(string name, IHostEnvironment?
             LogNotIgnored(log, folder, e.Message);
         }
     }
-
-    private static bool IsSingle(PaxtorOptions options) =>
-        SettingText.Split(options.Quorum) is [{ } only]
-        && only.Equals(PaxtorOptions.SingleQuorum, StringComparison.OrdinalIgnoreCase);
 
     [LoggerMessage(EventId = 241, Level = LogLevel.Information, Message = "Add {Folder} to your .gitignore. {Reason}")]
     private static partial void LogNotIgnored(ILogger log, string folder, string reason);

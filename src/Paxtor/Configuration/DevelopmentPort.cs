@@ -17,17 +17,19 @@ internal sealed record DevelopmentPort(string Cluster, string Node, string Endpo
     /// <summary>Gives such a node a loopback port and a secret, unless it has an address or a credential.</summary>
     public static void Open(PaxtorOptions options)
     {
-        string?[] credentials = [options.Secret, options.SecretFile, options.CertificateFile];
-        string[] own = SettingText.Split([options.Listen, options.Advertise, options.FreePort, .. credentials]);
-        if (!Applies(options) || own is not [])
+        bool hasEndpoint = SettingText.Split([options.Listen, options.Advertise, options.FreePort]).Length > 0;
+        if (!Applies(options) || hasEndpoint || SecuritySetting.HasCredential(options))
             return;
-        (options.Listen, options.Secret, options.IsLoopbackOnly) = ("127.0.0.1:0", ClusterSecret.New().Reveal(), true);
+        options.Listen = "127.0.0.1:0";
+        options.Secret = ClusterSecret.New().Reveal();
+        options.IsLoopbackOnly = true;
     }
 
     /// <summary>Writes the file, once the node has started.</summary>
     public static void Publish(PaxtorOptions options, PaxtorNode node)
     {
-        if (!Applies(options) || node.LocalEndPoint is not { } endpoint)
+        EndPoint? endpoint = Applies(options) ? node.LocalEndPoint : null;
+        if (endpoint is null)
             return;
         string path = Path.Join(DataDirectorySetting.Read("Paxtor:DataDirectory", options.DataDirectory), FileName);
         File.Delete(path); // a copied file may be open to others
@@ -36,16 +38,26 @@ internal sealed record DevelopmentPort(string Cluster, string Node, string Endpo
     }
 
     /// <summary>Reads the file. Returns null if there is none, or nothing listens on its port any more.</summary>
-    public static DevelopmentPort? Find(string directory) =>
-        Path.Join(directory, FileName) is var path
-        && File.Exists(path)
-        && SettingFile.Read("The file", path).Split('\n') is [var cluster, var node, var endpoint, var secret, ..]
-        && IPEndPoint.TryParse(endpoint, out IPEndPoint? address)
-        && IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(l => l.Port == address.Port)
-            ? new DevelopmentPort(cluster, node, endpoint, secret)
-            : null;
+    public static DevelopmentPort? Find(string directory)
+    {
+        string path = Path.Join(directory, FileName);
+        if (!File.Exists(path))
+            return null;
+        string[] lines = SettingFile.Read("The file", path).Split('\n');
+        if (lines.Length < 4)
+            return null;
+        DevelopmentPort port = new(Cluster: lines[0], Node: lines[1], Endpoint: lines[2], Secret: lines[3]);
+        return IsListening(port.Endpoint) ? port : null;
+    }
+
+    private static bool IsListening(string endpoint) =>
+        IPEndPoint.TryParse(endpoint, out IPEndPoint? address)
+        && IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Any(l => l.Port == address.Port);
 
     private static bool Applies(PaxtorOptions options) =>
-        options is { IsDevelopment: true, Host: HostKind.Application, Engine: null, Durability: DurabilityMode.Disk }
+        options.IsDevelopment == true
+        && options.Host == HostKind.Application
+        && options.Engine is null
+        && options.Durability == DurabilityMode.Disk
         && !QuorumSetting.ListsVoters(options.Quorum);
 }

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Microsoft.Extensions.Configuration;
-using Paxtor.Foundation.Text;
 using Paxtor.Node;
 
 namespace Paxtor.Hosting;
@@ -12,11 +11,13 @@ namespace Paxtor.Hosting;
 /// </remarks>
 internal sealed class LayeredList(string setting)
 {
-    /// <summary>The last list. It counts unless there is a <see cref="text"/>.</summary>
+    /// <summary>The last list. It counts unless <see cref="isText"/>.</summary>
     private readonly SortedDictionary<string, string?> items = new(ConfigurationKeyComparer.Instance);
     private string itemsSource = "";
     private string textSource = "";
-    private SettingOrigin? text;
+
+    /// <summary>Whether the last layer with a value has set a text.</summary>
+    private bool isText;
 
     /// <summary>The value after the layers that were applied so far.</summary>
     private SettingOrigin? result;
@@ -24,7 +25,7 @@ internal sealed class LayeredList(string setting)
     /// <summary>Why the value is ambiguous. A later layer that sets the whole value settles it.</summary>
     private string? error;
 
-    private string[] Entries => [.. items.Values.Where(static v => TypedText.Unpad(v) is not null).OfType<string>()];
+    private string[] Entries => [.. items.Values.Where(SettingText.IsSet).OfType<string>()];
 
     /// <summary>Returns the value with its source, or null if no provider sets it.</summary>
     /// <exception cref="PaxtorConfigurationException">It is not clear which value is meant.</exception>
@@ -41,18 +42,17 @@ internal sealed class LayeredList(string setting)
     {
         if (error is not null)
         {
-            // With 'single' beside a list, each of the listed nodes would grant every lock.
-            return QuorumSetting.ListsVoters([merged.Value])
-                ? new SettingOrigin([merged.Value!], textSource) { Tolerated = error }
-                : throw new PaxtorConfigurationException(error);
+            // Voters in the text win, as in .NET. With 'single' there, each listed node would grant every lock.
+            if (!QuorumSetting.ListsVoters([merged.Value]))
+                throw new PaxtorConfigurationException(error);
+            return new SettingOrigin([merged.Value!], textSource) { Tolerated = error };
         }
 
+        if (result is null || SettingText.IsSet(merged.Value))
+            return result;
         string[] all = SettingText.Split(merged.GetChildren().Select(static item => item.Value));
-        if (
-            result is null
-            || TypedText.Unpad(merged.Value) is not null
-            || all.Length <= SettingText.Split(result.Entries).Length
-        )
+        bool mergingAddsItems = all.Length > SettingText.Split(result.Entries).Length;
+        if (!mergingAddsItems)
             return result;
         string mix =
             $"{setting} from {result.Source} is incomplete without the items of earlier sources, which other nodes "
@@ -72,12 +72,13 @@ internal sealed class LayeredList(string setting)
         Enumerable
             .Range(0, list.Length)
             .All(i => Array.Exists(list, item => item.Key == i.ToString(CultureInfo.InvariantCulture)))
-        && Array.Exists(list, static item => TypedText.Unpad(item.Value) is not null);
+        && Array.Exists(list, static item => SettingText.IsSet(item.Value));
 
     private void Apply(ConfigurationLayer layer)
     {
         string list = Join(layer.Items.Select(static i => i.Value));
-        if (layer.Text is not { } value)
+        string? value = layer.Text;
+        if (value is null)
         {
             if (layer.Items.Length > 0)
                 ApplyItems(layer);
@@ -96,7 +97,8 @@ internal sealed class LayeredList(string setting)
             return;
         }
 
-        if (layer.Values[^1].Key != ConfigurationLayer.TextKey)
+        bool itemsWereSetLast = layer.Values[^1].Key != ConfigurationLayer.TextKey;
+        if (itemsWereSetLast)
             ApplyItems(layer);
         result = result! with { Warning = $"{both}. The one that was set last takes precedence." };
     }
@@ -104,53 +106,57 @@ internal sealed class LayeredList(string setting)
     private void ApplyText(string value, string source)
     {
         textSource = source;
-        result = text = new SettingOrigin([value], source);
+        isText = true;
+        result = new SettingOrigin([value], source);
         error = null;
     }
 
     private void ApplyItems(ConfigurationLayer layer)
     {
-        string source = layer.Source;
-        (string Key, string? Value)[] list = layer.Items;
-        bool isWhole = IsWholeList(list);
-        string[] kept =
-        [
-            .. SettingText.Split(
-                items
-                    .Where(old => !list.Any(i => i.Key.Equals(old.Key, StringComparison.OrdinalIgnoreCase)))
-                    .Select(static old => old.Value)
-            ),
-        ];
+        string[] indexes = Array.ConvertAll(layer.Items, static item => item.Key);
+        // The items of earlier layers for whose indexes this one has no value.
+        string[] remaining = SettingText.Split(
+            items.Keys.Except(indexes, StringComparer.OrdinalIgnoreCase).Select(index => items[index])
+        );
         string? warning = null;
-        if (isWhole || (text is null && kept.Length == 0))
+        if (IsWholeList(layer.Items))
         {
             // A variable for index 0 alone may be meant to override one item.
-            if (!layer.IsDocument && text is null && kept.Length > 0)
+            if (!layer.IsDocument && !isText && remaining.Length > 0)
                 warning =
-                    $"{setting} from {source} replaces the whole list from {itemsSource}, so the remaining items of "
-                    + $"that list are ignored: {Join(kept)}.";
-            items.Clear();
-            itemsSource = source;
-            error = isWhole ? null : error;
+                    $"{setting} from {layer.Source} replaces the whole list from {itemsSource}, so the remaining items "
+                    + $"of that list are ignored: {Join(remaining)}.";
+            StartList(layer.Source);
+            error = null;
         }
-        else if (text is not null)
+        else if (isText)
         {
             error =
-                $"{source} sets individual items of {setting} ({string.Join(", ", list.Select(static i => i.Key))}), "
-                + $"but {text.Source} sets it as a string, which has no items. Set the whole list, starting with "
-                + $"{setting}:0.";
+                $"{layer.Source} sets individual items of {setting} ({string.Join(", ", indexes)}), but {textSource} "
+                + $"sets it as a string, which has no items. Set the whole list, starting with {setting}:0.";
+        }
+        else if (remaining.Length == 0)
+        {
+            StartList(layer.Source);
         }
         else
         {
             warning =
-                $"{setting} is a mix of two lists: {source} sets only the items {string.Join(", ", list.Select(static i => i.Key))}, and {Join(kept)} remain from {itemsSource}. Set the whole list in one place.";
-            itemsSource = $"{itemsSource} and {source}";
+                $"{setting} is a mix of two lists: {layer.Source} sets only the items {string.Join(", ", indexes)}, "
+                + $"and {Join(remaining)} remain from {itemsSource}. Set the whole list in one place.";
+            itemsSource = $"{itemsSource} and {layer.Source}";
         }
 
-        foreach ((string key, string? value) in list)
-            items[key] = value;
-        text = null;
+        foreach ((string index, string? value) in layer.Items)
+            items[index] = value;
+        isText = false;
         result = new SettingOrigin(Entries, itemsSource, warning);
+    }
+
+    private void StartList(string source)
+    {
+        items.Clear();
+        itemsSource = source;
     }
 
     /// <summary>
@@ -162,14 +168,16 @@ internal sealed class LayeredList(string setting)
         string source = layer.Source;
         if (layer.IsDocument)
             items.Clear();
-        text = null;
+        isText = false;
         error = null;
-        result = Entries is { Length: > 0 } entries
-            ? new SettingOrigin(
-                entries,
-                itemsSource,
-                $"{setting} is empty in {source}, which does not clear the list from {itemsSource}."
-            )
-            : new SettingOrigin([], source);
+        string[] entries = Entries;
+        result =
+            entries.Length > 0
+                ? new SettingOrigin(
+                    entries,
+                    itemsSource,
+                    $"{setting} is empty in {source}, which does not clear the list from {itemsSource}."
+                )
+                : new SettingOrigin([], source);
     }
 }

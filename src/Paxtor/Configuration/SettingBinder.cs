@@ -1,172 +1,165 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Globalization;
 using System.Reflection;
 using Microsoft.Extensions.Configuration;
 using Paxtor.Foundation.Text;
 using Paxtor.Node;
-using Paxtor.State;
 
 namespace Paxtor.Hosting;
 
 /// <summary>
-/// Copies settings from a configuration into the properties of options, and lists those that are wrong. .NET's binder
-/// ignores unknown keys, knows no units of time, and does not work in a trimmed program.
+/// Copies settings into the public properties of options, for the host, the engines and the command. .NET's binder
+/// ignores unknown keys, knows no units of time, merges lists by index, and does not work in a trimmed program.
 /// </summary>
-/// <param name="nodes">The paths of the sections of named nodes, which may have the name of a setting.</param>
-internal sealed class SettingBinder(IEnumerable<string>? nodes = null)
+/// <remarks>
+/// Nested options, such as <c>Locks</c>, need a call of their own: the trimmer keeps the properties only of a class
+/// that is a type argument here.
+/// </remarks>
+/// <param name="findings">Receives the mistakes. Those that .NET's binder skips are tolerated.</param>
+/// <param name="nodeSections">The paths of the sections of named nodes, which may have the name of a setting.</param>
+internal sealed class SettingBinder(SettingFindings findings, IEnumerable<string>? nodeSections = null)
 {
-    private const DynamicallyAccessedMemberTypes Properties = DynamicallyAccessedMemberTypes.PublicProperties;
+    public const DynamicallyAccessedMemberTypes Properties = DynamicallyAccessedMemberTypes.PublicProperties;
 
-    /// <summary>One message for each wrong setting, with its remedy.</summary>
-    public List<string> Problems { get; } = [];
-
-    /// <summary>Likewise for each key that is skipped, as .NET's binder skips it.</summary>
-    public List<string> Ignored { get; } = [];
-
-    /// <summary>Returns the names of the settings. Some options can only be set by code.</summary>
-    public static string[] NamesOf<[DynamicallyAccessedMembers(Properties)] T>() =>
-        [.. SettingsOf<T>().Select(static p => p.Name)];
-
-    /// <summary>Binds as <see cref="Bind{T}"/> does, in a section where an unknown key is an error.</summary>
-    public void BindAll<[DynamicallyAccessedMembers(Properties)] T>(IConfiguration section, T options)
+    /// <summary>Binds a section in which an unknown key is an error. The hint ends such an error.</summary>
+    /// <exception cref="PaxtorConfigurationException">The layers of a list are ambiguous.</exception>
+    public void Bind<[DynamicallyAccessedMembers(Properties)] T>(IConfiguration section, T options, string hint = "")
         where T : class
     {
-        foreach (IConfigurationSection unknown in Bind(section, options))
-            Problems.Add(SettingNames.Unknown(unknown, NamesOf<T>()));
+        foreach (IConfigurationSection unknown in BindKnown(section, options))
+            findings.Errors.Add(SettingNames.ExplainUnknown<T>(unknown, hint));
     }
 
-    /// <summary>Binds the settings that have a single value. The caller reads lists and nested options.</summary>
-    /// <returns>The keys that are no settings.</returns>
-    public List<IConfigurationSection> Bind<[DynamicallyAccessedMembers(Properties)] T>(
+    /// <summary>Binds a section, and returns its unknown keys.</summary>
+    /// <exception cref="PaxtorConfigurationException">The layers of a list are ambiguous.</exception>
+    public List<IConfigurationSection> BindKnown<[DynamicallyAccessedMembers(Properties)] T>(
         IConfiguration section,
         T options
     )
         where T : class
     {
         List<IConfigurationSection> unknown = [];
-        PropertyInfo[] settings = SettingsOf<T>();
-        foreach (IConfigurationSection child in section.GetChildren())
+        PropertyInfo[] settings = SettingNames.PropertiesOf<T>();
+        foreach (IConfigurationSection key in section.GetChildren())
         {
-            if (Array.Find(settings, p => p.Name.Equals(child.Key, StringComparison.OrdinalIgnoreCase)) is { } property)
-                Bind(child, options, property);
+            PropertyInfo? property = Array.Find(settings, p =>
+                p.Name.Equals(key.Key, StringComparison.OrdinalIgnoreCase)
+            );
+            if (property is null)
+                unknown.Add(key);
             else
-                unknown.Add(child);
+                BindKey(key, options, property);
         }
 
+        foreach (PropertyInfo list in settings.Where(IsList))
+            SetList(options, list, LayeredList.Read(section, list.Name));
         return unknown;
     }
 
-    private static PropertyInfo[] SettingsOf<[DynamicallyAccessedMembers(Properties)] T>() =>
-        Array.FindAll(typeof(T).GetProperties(BindingFlags.Public | BindingFlags.Instance), static p =>
-            !p.PropertyType.IsSubclassOf(typeof(Delegate))
-            && (!p.PropertyType.IsAbstract || p.PropertyType == typeof(IList<string>))
-        );
-
-    private void Bind(IConfigurationSection setting, object options, PropertyInfo property)
+    /// <summary>Sets a list, whose property must return a <see cref="SettingList"/>. Null changes nothing.</summary>
+    public static void SetList(object options, PropertyInfo property, SettingOrigin? value)
     {
-        Type type = Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType;
-        IConfigurationSection[] children = [.. setting.GetChildren()];
-        if (nodes?.Contains(setting.Path, StringComparer.OrdinalIgnoreCase) == true)
+        SettingList list = (SettingList)property.GetValue(options)!;
+        // An empty setting does not remove what code, or an earlier AddPaxtor, has put into the list.
+        if (value is not null && (value.Entries.Count > 0 || list.Count == 0))
+            list.Load(value);
+    }
+
+    /// <summary>Sets a single value from its text. An error calls the setting <paramref name="path"/>.</summary>
+    public void SetValue(object options, PropertyInfo property, string path, string? text)
+    {
+        Type type = ValueTypeOf(property);
+        if (type == typeof(string))
         {
-            if (setting.Value is null)
-                return;
-            children = [];
+            // The rules remove the padding, since strings from code can have some too.
+            property.SetValue(options, text);
+            return;
         }
 
-        if (type == typeof(IList<string>))
+        string? unpadded = TypedText.Unpad(text);
+        if (unpadded is null)
         {
-            if (Array.Find(children, static item => item.GetChildren().Any()) is { } item)
-                Ignored.Add($"{item.Path} is set as a section, but each item of {setting.Path} is a single string.");
+            SetBlank(options, property, path, isNull: text is null);
+            return;
         }
-        else if (type != typeof(string) && !type.IsValueType)
+
+        object? value = SettingParser.Parse(unpadded, type);
+        if (value is null)
+            findings.Errors.Add($"{path} is '{SettingText.Show(unpadded)}': expected {SettingParser.Describe(type)}.");
+        else
+            property.SetValue(options, value);
+    }
+
+    private static bool IsList(PropertyInfo property) => property.PropertyType == typeof(IList<string>);
+
+    private static Type ValueTypeOf(PropertyInfo property) =>
+        Nullable.GetUnderlyingType(property.PropertyType) ?? property.PropertyType;
+
+    /// <summary>Checks that a key has the shape of its property, and sets that if it is a single value.</summary>
+    private void BindKey(IConfigurationSection key, object options, PropertyInfo property)
+    {
+        // With AddPaxtor("zone"), the keys below Paxtor:Zone belong to that node, and only its value is the setting.
+        bool isNodeSection = nodeSections?.Contains(key.Path, StringComparer.OrdinalIgnoreCase) == true;
+        if (isNodeSection && key.Value is null)
+            return;
+        IConfigurationSection[] children = isNodeSection ? [] : [.. key.GetChildren()];
+
+        bool isSingleValue = property.PropertyType == typeof(string) || property.PropertyType.IsValueType;
+        if (isSingleValue)
         {
-            if (TypedText.Unpad(setting.Value) is not null)
-                Ignored.Add(
-                    $"{setting.Path} is a section, and takes no value. Set its settings, as {setting.Path}:NAME."
+            if (children.Length > 0)
+                ReportChildOfValue(key, children[0], options, property);
+            if (children.Length == 0 || key.Value is not null)
+                SetValue(options, property, key.Path, key.Value);
+        }
+        else if (IsList(property))
+        {
+            IConfigurationSection? item = Array.Find(children, static child => child.GetChildren().Any());
+            if (item is not null)
+                findings.Tolerated.Add(
+                    $"{item.Path} is set as a section, but each item of {key.Path} is a single string."
                 );
         }
-        else if (children is [var first, ..])
+        else if (SettingText.IsSet(key.Value))
         {
-            string kind = type == typeof(string) ? "string" : "value";
-            bool hasValue = setting.Value is not null || property.GetValue(options) is not null;
-            (hasValue ? Ignored : Problems).Add(
-                char.IsAsciiDigit(first.Key.FirstOrDefault())
-                    ? $"{setting.Path} is set as a list, but takes a single {kind}."
-                    : $"Unknown setting '{first.Path}'. {setting.Path} is no section, and takes a single {kind}."
+            findings.Tolerated.Add(
+                $"{key.Path} is a section, and takes no value. Set its settings, as {key.Path}:NAME."
             );
-            if (setting.Value is not null)
-                SetValue(setting, options, property, type);
-        }
-        else
-        {
-            SetValue(setting, options, property, type);
         }
     }
 
-    private void SetValue(IConfigurationSection setting, object options, PropertyInfo property, Type type)
+    private void ReportChildOfValue(
+        IConfigurationSection key,
+        IConfigurationSection child,
+        object options,
+        PropertyInfo property
+    )
     {
-        string? text = TypedText.Unpad(setting.Value);
-        if (type == typeof(string))
-        {
-            // Texts keep their padding until they are checked, as those from code do.
-            property.SetValue(options, setting.Value);
-        }
-        else if (text is not null)
-        {
-            if (Parse(TypedText.Clean(text), type) is { } value)
-                property.SetValue(options, value);
-            else
-                Problems.Add($"{setting.Path} is '{SettingText.Show(text)}': expected {Describe(type)}.");
-        }
-        else if (type != property.PropertyType)
+        string kind = property.PropertyType == typeof(string) ? "string" : "value";
+        bool isIndex = char.IsAsciiDigit(child.Key.FirstOrDefault());
+        string message = isIndex
+            ? $"{key.Path} is set as a list, but takes a single {kind}."
+            : $"Unknown setting '{child.Path}'. {key.Path} is no section, and takes a single {kind}.";
+        bool hasValue = key.Value is not null || property.GetValue(options) is not null;
+        if (hasValue)
+            findings.Tolerated.Add(message);
+        else
+            findings.Errors.Add(message);
+    }
+
+    /// <summary>A blank value clears a nullable setting, and leaves a time, number or choice unchanged.</summary>
+    private void SetBlank(object options, PropertyInfo property, string path, bool isNull)
+    {
+        if (Nullable.GetUnderlyingType(property.PropertyType) is not null)
         {
             property.SetValue(options, null);
         }
-        else if (type == typeof(bool))
+        else if (property.PropertyType == typeof(bool))
         {
-            // As in .NET's binder. With the default instead, Found=${UNSET} would let a voter found a second cluster.
-            if (setting.Value is null)
+            // As in .NET's binder. With the default instead, Found=${UNSET} would bootstrap a second cluster.
+            if (isNull)
                 property.SetValue(options, false);
             else
-                Problems.Add($"{setting.Path} is empty: expected {Describe(type)}.");
+                findings.Errors.Add($"{path} is empty: expected {SettingParser.Describe(typeof(bool))}.");
         }
     }
-
-    private static object? Parse(string text, Type type) =>
-        type switch
-        {
-            { IsEnum: true } => Enum.TryParse(type, text, ignoreCase: true, out object? member) ? member : null,
-            _ when type == typeof(bool) => bool.TryParse(text, out bool flag) ? flag : null,
-            _ when type == typeof(TimeSpan) => TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out TimeSpan time)
-                ? time
-                : DurationText.Read(text),
-            _ when type == typeof(long) => ParseNumber(text),
-            _ when type == typeof(int) => ParseNumber(text) is >= int.MinValue and <= int.MaxValue and var number
-                ? (int)number
-                : null,
-            _ => throw new NotSupportedException($"A setting cannot have the type {type}."),
-        };
-
-    private static long? ParseNumber(string text)
-    {
-        // The prefixes for hexadecimal digits that .NET's binder takes.
-        int prefix = text switch
-        {
-            ['#', ..] => 1,
-            ['0', 'x' or 'X', ..] or ['&', 'h' or 'H', ..] => 2,
-            _ => 0,
-        };
-        NumberStyles style = prefix > 0 ? NumberStyles.HexNumber : NumberStyles.Integer;
-        return long.TryParse(text.AsSpan(prefix), style, CultureInfo.InvariantCulture, out long number) ? number : null;
-    }
-
-    private static string Describe(Type type) =>
-        type switch
-        {
-            { IsEnum: true } => string.Join(" or ", Enum.GetNames(type)),
-            _ when type == typeof(bool) => "true or false",
-            _ when type == typeof(TimeSpan) => "a time with a unit, such as 30s, 500ms or 1m30s, or as 00:00:30",
-            _ when type == typeof(int) => "a whole number up to 2147483647, without a unit or separators",
-            _ => "a whole number, without a unit or separators",
-        };
 }

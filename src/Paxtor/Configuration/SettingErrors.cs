@@ -1,93 +1,43 @@
 using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.Options;
 using Paxtor.Foundation.Text;
 using Paxtor.Node;
 
 namespace Paxtor.Hosting;
 
-/// <summary>Checks the settings of a node as its start does, and finds settings that do not exist.</summary>
-/// <param name="name">The name of the options.</param>
-/// <param name="section">The path of the configuration section.</param>
-/// <param name="sections">The sections of all nodes of the application. One can be inside another.</param>
-internal sealed class PaxtorOptionsValidator(string name, string section, IReadOnlyList<string> sections)
-    : IValidateOptions<PaxtorOptions>
+/// <summary>Combines the errors of the binder and the validator, so that a host reports them at once.</summary>
+internal static class SettingErrors
 {
     private const string EngineHint =
         " If this section configures an engine, select that engine in code, with the method that its package "
         + "provides, such as UsePaxtorPostgreSql() or UsePaxtorEtcd().";
 
-    public ValidateOptionsResult Validate(string? optionsName, PaxtorOptions options)
+    /// <summary>Returns why the node of a section cannot start. Empty if its settings are valid.</summary>
+    public static List<string> Collect(PaxtorOptions options, string section, IReadOnlyList<string> nodeSections)
     {
-        if (!string.Equals(optionsName, name, StringComparison.Ordinal))
-            return ValidateOptionsResult.Skip;
-        // Here, because the application may still supply the settings in its own PostConfigure.
-        if (options.Host == HostKind.Test && options.Engine is null && SettingText.Split(options.Quorum) is [])
-            Isolate(options, "the defaults for test hosts");
-        if (options.Host != HostKind.DocumentTool)
-        {
-            ValidateOptionsResult result = Check(options);
-            if (!result.Failed || options.Host != HostKind.DatabaseTool)
-                return result;
-            options.Read.PostponedError = result.FailureMessage;
-        }
+        SettingSources sources = options.Sources;
+        // Other errors, such as missing voters, would only follow from this one.
+        if (sources.ConnectionError is not null)
+            return [sources.ConnectionError];
 
-        Isolate(options, "the defaults for design-time tools");
-        options.Cluster = name is "" ? "design-time" : name;
-        (options.Strict, options.Read.Connection, options.Read.Warning) = (false, null, null);
-        return ValidateOptionsResult.Success;
-    }
-
-    /// <summary>Makes the node a cluster by itself, in memory.</summary>
-    private static void Isolate(PaxtorOptions options, string source)
-    {
-        options.ClearDeployment();
-        options.QuorumOrigin = new SettingOrigin([PaxtorOptions.SingleQuorum], source).Fill(options.Quorum);
-        (options.Durability, options.Found, options.EndsWithItsVoter) = (DurabilityMode.Memory, true, true);
-    }
-
-    private ValidateOptionsResult Check(PaxtorOptions options)
-    {
-        SettingsRead read = options.Read;
-        if (read.ConnectionError is { } unusable)
-            return ValidateOptionsResult.Fail(unusable);
-        // The connection string may select another engine than the one for which the application has settings.
-        string?[] known =
-        [
-            .. sections,
-            options.Engine?.Setting,
-            read.OtherEngine?.Setting,
-            read.Connection is null ? null : $"{section}:{ConnectionString.Etcd}",
-        ];
-        // The engine's own section can be misspelt too.
-        IReadOnlyList<string> names = options.Engine is { IsExclusive: true } chosen
-            ? [.. SettingNames.Node, ConfigurationPath.GetSectionKey(chosen.Setting)]
-            : SettingNames.Node;
-        List<string> problems =
-        [
-            .. read
-                .Unknown.Where(key => !known.Any(other => IsWithin(other, key.Path)))
-                .Select(key => SettingNames.Unknown(key, names, key.Value is null ? EngineHint : "")),
-            .. read.Problems,
-        ];
+        List<string> errors = [.. ExplainUnknownKeys(options, section, nodeSections), .. sources.Findings.Errors];
         try
         {
-            NodeSettings.Read(options).Security.Dispose();
+            SettingsValidator.Validate(options).Security.Dispose();
         }
         catch (PaxtorConfigurationException e)
         {
-            problems.Add(InSection(e.Message, section));
+            errors.Add(InSection(e.Message, section));
         }
 
         // What is tolerated may be the cause of another error.
-        if (options.Strict || problems.Count > 0)
-            problems.AddRange(read.Tolerated);
-        if (problems.Count == 0)
-            return ValidateOptionsResult.Success;
-        if (read.Connection is { } source)
-            problems.Add($"The settings include those of {source}.");
-        else if (EngineSetting.IgnoredConnection(options) is { } ignored)
-            problems.Add(ignored);
-        return ValidateOptionsResult.Fail(problems.Select(static problem => Secrets.Redact(problem)));
+        if (options.Strict || errors.Count > 0)
+            errors.AddRange(sources.Findings.Tolerated);
+        string? connectionNote = sources.ConnectionKey is null
+            ? EngineSetting.IgnoredConnection(options)
+            : $"The settings include those of {sources.ConnectionKey}.";
+        if (errors.Count > 0 && connectionNote is not null)
+            errors.Add(connectionNote);
+        return errors.ConvertAll(static error => Secrets.Redact(error));
     }
 
     /// <summary>
@@ -103,6 +53,31 @@ internal sealed class PaxtorOptionsValidator(string name, string section, IReadO
                 .Replace(section + ":", Named, StringComparison.Ordinal)
                 .Replace(PaxtorOptions.SectionName + ":", Named, StringComparison.Ordinal)
                 .Replace(Named, section + ":", StringComparison.Ordinal);
+    }
+
+    private static IEnumerable<string> ExplainUnknownKeys(
+        PaxtorOptions options,
+        string section,
+        IReadOnlyList<string> nodeSections
+    )
+    {
+        StoreEngine? engine = options.Engine;
+        List<string?> knownSections = [.. nodeSections, engine?.Setting, options.Sources.OtherEngine?.Setting];
+        // A connection string may select the embedded quorum in an application that has settings for etcd.
+        if (options.Sources.ConnectionKey is not null)
+            knownSections.Add($"{section}:{ConnectionStringSyntax.Etcd}");
+        // The engine's own section can be misspelt too.
+        string[] engineKey = engine?.IsExclusive == true ? [ConfigurationPath.GetSectionKey(engine.Setting)] : [];
+
+        foreach (IConfigurationSection key in options.Sources.UnknownKeys)
+        {
+            if (!knownSections.Exists(known => IsWithin(known, key.Path)))
+                yield return SettingNames.ExplainUnknown<PaxtorOptions>(
+                    key,
+                    key.Value is null ? EngineHint : "",
+                    engineKey
+                );
+        }
     }
 
     private static bool IsWithin(string? section, string path) =>

@@ -1,20 +1,13 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
 using Microsoft.Extensions.Configuration;
 using Paxtor.Node;
 
 namespace Paxtor.Hosting;
 
-/// <summary>Knows the settings of a node, and suggests one for a name that is unknown.</summary>
+/// <summary>Derives the settings from the properties of options, and explains keys that match none.</summary>
 internal static class SettingNames
 {
-    public static readonly IReadOnlyList<string> Node = SettingBinder.NamesOf<PaxtorOptions>();
-
-    private static readonly string[] OnlyInCode =
-    [
-        nameof(PaxtorOptions.Engine),
-        nameof(PaxtorOptions.OnFatal),
-        nameof(ProcessOptions.Serializer),
-    ];
-
     /// <summary>The settings of the first release. A later one must not take a name that a node may have.</summary>
     private static readonly string[] Reserved = (
         "Name Cluster Listen Advertise Quorum DataDirectory Durability Secret SecretFile CertificateFile "
@@ -24,20 +17,36 @@ internal static class SettingNames
 
     public static bool IsReserved(string name) => Reserved.Contains(name, StringComparer.OrdinalIgnoreCase);
 
-    public static bool IsSetting(string name) => Node.Contains(name, StringComparer.OrdinalIgnoreCase);
+    public static string[] Of<[DynamicallyAccessedMembers(SettingBinder.Properties)] T>() =>
+        Array.ConvertAll(PropertiesOf<T>(), static property => property.Name);
 
-    /// <summary>Returns the error for a key that is no setting.</summary>
-    /// <param name="key">The key.</param>
-    /// <param name="settings">The settings of its section.</param>
-    /// <param name="otherwise">Is added if no setting is similar.</param>
-    public static string Unknown(IConfigurationSection key, IReadOnlyList<string> settings, string otherwise = "")
+    /// <summary>Returns the properties that are settings.</summary>
+    public static PropertyInfo[] PropertiesOf<[DynamicallyAccessedMembers(SettingBinder.Properties)] T>() =>
+        Array.FindAll(typeof(T).GetProperties(BindingFlags.Public | BindingFlags.Instance), IsSetting);
+
+    /// <summary>Returns the error for an unknown key in the section of <typeparamref name="T"/>.</summary>
+    /// <param name="key">The key that matches no setting.</param>
+    /// <param name="hint">Ends the error if no setting is similar.</param>
+    /// <param name="otherKeys">Further keys that are valid in that section.</param>
+    public static string ExplainUnknown<[DynamicallyAccessedMembers(SettingBinder.Properties)] T>(
+        IConfigurationSection key,
+        string hint,
+        params string[] otherKeys
+    )
     {
-        string remedy =
-            OnlyInCode.Contains(key.Key, StringComparer.OrdinalIgnoreCase) ? "It can be set only in code."
-            : Nearest(key.Key, settings) is { } meant ? $"Did you mean '{meant}'?"
-            : Misplaced(key.Key) is { } place ? $"Did you mean '{place}'?"
-            : $"Valid settings: {string.Join(", ", settings)}.{otherwise}";
-        return $"Unknown setting '{SettingText.Show(key.Path)}'. {remedy}";
+        string error = $"Unknown setting '{SettingText.Show(key.Path)}'.";
+        // The key may also be in the wrong section, as Paxtor:Serializer is.
+        if (
+            IsOnlyForCode<T>(key.Key)
+            || IsOnlyForCode<PaxtorOptions>(key.Key)
+            || IsOnlyForCode<ProcessOptions>(key.Key)
+        )
+            return $"{error} It can be set only in code.";
+        string[] valid = [.. Of<T>(), .. otherKeys];
+        string? meant = Nearest(key.Key, valid) ?? FindElsewhere(key.Key);
+        return meant is null
+            ? $"{error} Valid settings: {string.Join(", ", valid)}.{hint}"
+            : $"{error} Did you mean '{meant}'?";
     }
 
     /// <summary>Returns the most similar setting, or null.</summary>
@@ -60,8 +69,10 @@ internal static class SettingNames
             row[0] = i;
             for (int j = 1; j <= b.Length; j++)
             {
-                int same = char.ToUpperInvariant(a[i - 1]) == char.ToUpperInvariant(b[j - 1]) ? 0 : 1;
-                (diagonal, row[j]) = (row[j], Math.Min(Math.Min(row[j], row[j - 1]) + 1, diagonal + same));
+                int cost = char.ToUpperInvariant(a[i - 1]) == char.ToUpperInvariant(b[j - 1]) ? 0 : 1;
+                int above = row[j];
+                row[j] = Math.Min(Math.Min(above, row[j - 1]) + 1, diagonal + cost);
+                diagonal = above;
             }
         }
 
@@ -69,19 +80,30 @@ internal static class SettingNames
     }
 
     /// <summary>Returns the path of a setting that is in another section, or has a wrong separator.</summary>
-    private static string? Misplaced(string name)
+    private static string? FindElsewhere(string name)
     {
         string[] paths =
         [
-            .. Node,
-            .. SettingBinder.NamesOf<LockServiceOptions>().Select(static n => $"{nameof(PaxtorOptions.Locks)}:{n}"),
-            .. SettingBinder.NamesOf<ProcessOptions>().Select(static n => $"{nameof(PaxtorOptions.Processes)}:{n}"),
+            .. Of<PaxtorOptions>(),
+            .. Of<LockServiceOptions>().Select(static n => $"{nameof(PaxtorOptions.Locks)}:{n}"),
+            .. Of<ProcessOptions>().Select(static n => $"{nameof(PaxtorOptions.Processes)}:{n}"),
         ];
         string last = name.Split('.', '_')[^1];
         if (last.StartsWith(nameof(ConnectionString), StringComparison.OrdinalIgnoreCase))
             return ConnectionString.KeyOf("");
-        return Array.Find(paths, p => p.Split(':')[^1].Equals(last, StringComparison.OrdinalIgnoreCase)) is { } path
-            ? $"{PaxtorOptions.SectionName}:{path}"
-            : null;
+        string? path = Array.Find(paths, p => p.Split(':')[^1].Equals(last, StringComparison.OrdinalIgnoreCase));
+        return path is null ? null : $"{PaxtorOptions.SectionName}:{path}";
     }
+
+    /// <summary>No text can stand for a callback, or for an abstract type such as an engine or a serializer.</summary>
+    private static bool IsSetting(PropertyInfo property)
+    {
+        Type type = property.PropertyType;
+        return type == typeof(IList<string>) || !(type.IsAbstract || type.IsSubclassOf(typeof(Delegate)));
+    }
+
+    private static bool IsOnlyForCode<[DynamicallyAccessedMembers(SettingBinder.Properties)] T>(string name) =>
+        Array.Exists(typeof(T).GetProperties(BindingFlags.Public | BindingFlags.Instance), property =>
+            !IsSetting(property) && property.Name.Equals(name, StringComparison.OrdinalIgnoreCase)
+        );
 }

@@ -129,7 +129,7 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
 
     private async Task RunStartAsync(CancellationToken cancellationToken)
     {
-        if (options.Read.PostponedError is { } error)
+        if (options.Sources.PostponedError is { } error)
             throw new PaxtorConfigurationException(error);
         try
         {
@@ -154,7 +154,7 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
         }
         catch (PaxtorConfigurationException e) when (section != PaxtorOptions.SectionName)
         {
-            throw new PaxtorConfigurationException(PaxtorOptionsValidator.InSection(e.Message, section), e);
+            throw new PaxtorConfigurationException(SettingErrors.InSection(e.Message, section), e);
         }
 
         if (Node.LockService is { Store.Engine: IStorePresence store } locks)

@@ -101,22 +101,16 @@ public static class PaxtorServiceCollectionExtensions
         string section = (configuration as IConfigurationSection)?.Path ?? PaxtorOptions.SectionName;
         bool named = name.Length > 0;
         NodeNeed.RemovePlaceholders(services, name);
-        services.AddSingleton(new NodeRegistration(name, section));
+        NodeRegistration node = new(name, section);
+        services.AddSingleton(node);
         // A test cluster registers its clock, so an application that injects one would pass its tests and then fail.
         services.TryAddSingleton(TimeProvider.System);
         services
             .AddOptions<PaxtorOptions>(name)
             .Configure<IServiceProvider>((o, s) => o.Host = HostKinds.Of(services, s.GetService<IHostEnvironment>()))
             .ValidateOnStart();
-        services.AddSingleton<IPostConfigureOptions<PaxtorOptions>>(s => new DevelopmentDefaults(
-            name,
-            s.GetService<IHostEnvironment>()
-        ));
-        services.AddSingleton<IValidateOptions<PaxtorOptions>>(s => new PaxtorOptionsValidator(
-            name,
-            section,
-            SectionsOf(s)
-        ));
+        services.AddSingleton<IPostConfigureOptions<PaxtorOptions>>(Settings);
+        services.AddSingleton<IValidateOptions<PaxtorOptions>>(Settings);
         services.AddKeyedSingleton(name, (s, _) =>
         {
             PaxtorOptions options = s.GetRequiredService<IOptionsMonitor<PaxtorOptions>>().Get(name);
@@ -144,6 +138,9 @@ public static class PaxtorServiceCollectionExtensions
         ));
         NodeHealth.AddCheck(services, name, "ready", ["ready", "paxtor"], s => new ReadyCheck(Hosted(s).Node));
         return services;
+
+        HostSettings Settings(IServiceProvider provider) =>
+            new(node, SectionsOf(provider), provider.GetService<IHostEnvironment>());
 
         HostedNode Hosted(IServiceProvider provider) => provider.GetRequiredKeyedService<HostedNode>(name);
     }

@@ -75,7 +75,7 @@ internal sealed partial class NodeRuntime
         {
             cancellationToken.ThrowIfCancellationRequested();
             StartChecks.Run(settings, application, Log);
-            CallFilters? filters = CallFilters.Of(application, settings.Options.Read.Name);
+            CallFilters? filters = CallFilters.Of(application, settings.Options.Sources.Name);
             OpenLoop();
             OpenEngine();
             OpenNetwork();

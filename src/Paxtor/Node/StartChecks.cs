@@ -6,7 +6,7 @@ namespace Paxtor.Node;
 
 /// <summary>
 /// The checks at the start of a node, before it opens anything. Each logs a warning, or throws to refuse the start.
-/// A rule for the value of one setting belongs in <see cref="NodeSettings.Read"/>, which also validates options.
+/// A rule for the value of one setting belongs in <see cref="SettingsValidator"/>.
 /// </summary>
 internal static partial class StartChecks
 {
@@ -82,7 +82,7 @@ internal static partial class StartChecks
                 listed.Length > 0 ? $"{engine.Name} at {listed}" : engine.Name,
                 settings.Origin.Source
             );
-        else if (listed.Equals(PaxtorOptions.SingleQuorum, StringComparison.OrdinalIgnoreCase))
+        else if (QuorumSetting.IsSingle(settings.Origin.Entries))
             LogVoters(logger, settings.Name, $"{PaxtorOptions.SingleQuorum} (only itself)", settings.Origin.Source);
         else
             LogVoters(logger, settings.Name, listed, settings.Origin.Source);

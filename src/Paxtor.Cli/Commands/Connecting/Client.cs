@@ -15,14 +15,10 @@ internal sealed class Client
     public Client(Command command, bool withEngines = true)
     {
         command.Add(log);
-        Cluster.AddToClient(command);
+        command.AddSettings(CommandSettings.OfClient);
         if (withEngines)
-            Engine.AddTo(command);
+            command.AddSettings(CommandSettings.OfEngines);
     }
-
-    public ClusterOptions Cluster { get; } = new();
-
-    public EngineOptions Engine { get; } = new();
 
     /// <summary>Makes a command run an action on any engine, as <see cref="AskAsync"/> does.</summary>
     public static Command Set(Command command, ClusterUse use, Func<ClientCall, Task<int>> action)
@@ -50,8 +46,9 @@ internal sealed class Client
             Output.Warn(slip);
         }
 
-        PaxtorOptions options = Cluster.ReadToAsk(parsed);
-        Engine.Apply(parsed, options, use);
+        CommandSources sources = ProjectSettings.Load(parsed);
+        PaxtorOptions options = ClusterOptions.ReadToAsk(sources);
+        EngineOptions.Apply(sources, options, use);
         // Without voters, only this process has the audit entries.
         bool audit = options.Engine is not null && parsed.GetResult(log) is not { Implicit: false };
         return RunAsync(parsed, options, audit, stop, async call =>

@@ -1,173 +1,111 @@
-using System.CommandLine;
-using Paxtor.Cli.Running;
+using Npgsql;
 using Paxtor.Etcd;
+using Paxtor.PostgreSql;
 
 namespace Paxtor.Cli.Commands;
 
-/// <summary>The options with which a command uses etcd or PostgreSQL instead of a quorum of nodes.</summary>
-internal sealed class EngineOptions
+/// <summary>Selects the engine of a command's node, and binds its options.</summary>
+/// <remarks>Each engine has methods of its own, so that a run loads the assemblies only of the chosen one.</remarks>
+internal static class EngineOptions
 {
+    public const string Quorum = "quorum";
     public const string Etcd = "etcd";
     public const string Postgres = "postgres";
-
-    private readonly Option<string?> engine = Engine();
-    private readonly PostgresOptions postgres = new();
-
-    private readonly Option<string[]> endpoints = new("--endpoints")
-    {
-        Description =
-            "With --engine etcd: the client URLs of the etcd members, comma-separated or repeated. "
-            + "Environment: PAXTOR_ETCD_ENDPOINTS.",
-        HelpName = "urls",
-        AllowMultipleArgumentsPerToken = true,
-    };
-
-    private readonly Option<bool> allowPlainHttp = new("--etcd-allow-plain-http")
-    {
-        Description =
-            "Allow http:// endpoints on other machines. Keys and passwords are then sent unencrypted. "
-            + "Environment: PAXTOR_ETCD_ALLOW_PLAIN_HTTP=true.",
-    };
-
-    private readonly Option<string?> prefix = new("--etcd-prefix")
-    {
-        Description =
-            "The prefix of all etcd keys. Environment: PAXTOR_ETCD_PREFIX. Default: the cluster's name and a slash.",
-        HelpName = "text",
-    };
-    private readonly Option<string?> user = new("--etcd-user")
-    {
-        Description = "The etcd user name. Environment: PAXTOR_ETCD_USER, with the password in PAXTOR_ETCD_PASSWORD.",
-        HelpName = "name",
-    };
-    private readonly Option<string?> passwordFile = new("--etcd-password-file")
-    {
-        Description = "The file that contains the etcd password. Environment: PAXTOR_ETCD_PASSWORD_FILE.",
-        HelpName = "file",
-    };
-    private readonly Option<string?> authority = new("--etcd-authority")
-    {
-        Description = "The CA certificates that issue etcd's certificates (PEM). Environment: PAXTOR_ETCD_AUTHORITY.",
-        HelpName = "file",
-    };
-    private readonly Option<string?> certificate = new("--etcd-certificate")
-    {
-        Description = "The client certificate for etcd (PEM). Environment: PAXTOR_ETCD_CERTIFICATE.",
-        HelpName = "file",
-    };
-    private readonly Option<string?> certificateKey = new("--etcd-certificate-key")
-    {
-        Description = "The client certificate's private key (PEM). Environment: PAXTOR_ETCD_CERTIFICATE_KEY.",
-        HelpName = "file",
-    };
-
-    /// <summary>The engine that the environment chooses, or null.</summary>
-    public static string? Variable => Variables.ReadClean("PAXTOR_ENGINE")?.ToLowerInvariant();
-
-    private Option[] OfEtcd =>
-        [endpoints, allowPlainHttp, prefix, user, passwordFile, authority, certificate, certificateKey];
 
     /// <summary>Returns the usual name of an engine that has two.</summary>
     public static string? Canonical(string? name) => name == "postgresql" ? Postgres : name;
 
-    /// <summary>Creates the option that chooses the engine.</summary>
-    public static Option<string?> Engine()
-    {
-        Option<string?> option = new("--engine")
-        {
-            Description =
-                "'quorum' (the default): built-in Raft; 'etcd': an etcd cluster; 'postgres': a PostgreSQL database. "
-                + "Environment: PAXTOR_ENGINE.",
-            HelpName = "quorum|etcd|postgres",
-        };
-        option.AcceptOnlyFromAmong("quorum", Etcd, Postgres, "postgresql");
-        return option;
-    }
+    public static bool IsKnown(string name) => name is Quorum or Etcd or Postgres;
 
-    /// <summary>Adds the options to a command.</summary>
-    public void AddTo(Command command, bool withPostgres = true)
-    {
-        foreach (Option option in (Option[])[engine, .. OfEtcd, .. withPostgres ? postgres.All : []])
-            command.Options.Add(option);
-    }
+    /// <summary>Returns the engine that the sources name, or null. That of a variable may be unknown.</summary>
+    public static string? ReadName(CommandSources sources) =>
+        Canonical(sources.Read(CommandSettings.Engine)?.ToLowerInvariant());
 
     /// <summary>Whether only the environment chooses etcd, and the command line says nothing of an engine.</summary>
-    public bool IsEtcdByVariable(ParseResult result) =>
-        Variable == Etcd
-        && !OfEtcd.Concat(postgres.All).Append(engine).Any(o => result.GetResult(o) is { Implicit: false });
+    public static bool IsEtcdByVariable(CommandSources sources) =>
+        ReadName(sources) == Etcd && !CommandSettings.OfEngines.Any(sources.IsOnCommandLine);
 
-    /// <summary>Sets the engine that the command line or the environment chooses.</summary>
-    /// <param name="result">The command line.</param>
-    /// <param name="options">The settings of the command's node.</param>
-    /// <param name="use">What the command does with the cluster.</param>
-    public void Apply(ParseResult result, PaxtorOptions options, ClusterUse use = ClusterUse.Reads)
+    /// <summary>Sets the engine that the sources choose.</summary>
+    public static void Apply(CommandSources sources, PaxtorOptions options, ClusterUse use = ClusterUse.Reads)
     {
-        string name = Canonical(result.GetValue(engine) ?? Variable) ?? "quorum";
-        if (name is not ("quorum" or Etcd or Postgres))
-        {
-            string problem = $"PAXTOR_ENGINE is '{name}'; expected quorum, etcd or postgres.";
-            // With the settings of two engines, a guess could take a lock in the wrong cluster.
-            if (
-                options.Quorum.Count == 0
-                || (Variables.Read("PAXTOR_ETCD_ENDPOINTS") ?? Variables.Read(PostgresOptions.ConnectionVariable))
-                    is not null
-            )
-                throw new PaxtorConfigurationException(problem);
-            Output.Warn($"{problem} Using quorum.");
-        }
-
-        foreach (Option option in name == Postgres ? OfEtcd : postgres.All)
-        {
-            if (result.GetResult(option) is { Implicit: false })
-                throw new PaxtorConfigurationException(
-                    name == Postgres
-                        ? $"{option.Name} applies only to etcd, but the engine is '{name}': remove one of them."
-                        : $"{option.Name} is for PostgreSQL, but the engine is '{name}': use --engine postgres."
-                );
-        }
-
+        string name = ReadName(sources) ?? Quorum;
+        if (!IsKnown(name))
+            ReportUnknown(name, options);
+        RefuseFlagsOfOtherEngines(sources, name);
         if (name == Postgres)
+            UsePostgres(sources, options, use);
+        else if (name == Etcd)
+            UseEtcd(sources, options);
+    }
+
+    /// <exception cref="PaxtorConfigurationException">There is no connection string.</exception>
+    public static PostgreSqlEngineOptions ReadPostgres(CommandSources sources)
+    {
+        PostgreSqlEngineOptions postgres = new();
+        // An empty variable must reach the rules and fail there, since the default schema may hold another cluster.
+        postgres.Schema = Environment.GetEnvironmentVariable(CommandSettings.PostgresSchema.Variable!)
+            ?? postgres.Schema;
+        sources.Bind(CommandSettings.OfPostgres, postgres);
+        if (postgres.ConnectionString is null)
+            throw new PaxtorConfigurationException(
+                "The engine is 'postgres', but there is no connection string. Pass --connection-string "
+                    + $"'Host=db;Database=shop;Username=shop', or set {CommandSettings.PostgresConnection.Variable}."
+            );
+
+        string? password = sources.Read(CommandSettings.PostgresPassword);
+        if (password is not null && postgres.PasswordFile is null)
         {
-            postgres.Apply(result, options, use);
-            return;
+            NpgsqlConnectionStringBuilder keywords = ConnectionText.Read(
+                postgres.ConnectionString,
+                "The connection string"
+            );
+            keywords.Password = password;
+            postgres.ConnectionString = keywords.ConnectionString;
         }
 
-        if (name != Etcd)
-        {
-            if (result.GetValue(endpoints) is { Length: > 0 })
-                throw new PaxtorConfigurationException(
-                    $"--endpoints applies only to etcd, but the engine is '{name}': add --engine etcd."
-                );
-            return;
-        }
+        return postgres;
+    }
 
-        EtcdOptions etcd = new()
-        {
-            AllowPlainHttp = result.GetValue(allowPlainHttp) || AllowsPlainHttp(),
-            ExactPrefix = Variables.ReadSwitch("PAXTOR_ETCD_EXACT_PREFIX") == true,
-            Prefix = result.GetValue(prefix) ?? Variables.ReadExact("PAXTOR_ETCD_PREFIX"),
-            UserName = result.GetValue(user) ?? Variables.Read("PAXTOR_ETCD_USER"),
-            PasswordFile = result.GetValue(passwordFile) ?? Variables.Read("PAXTOR_ETCD_PASSWORD_FILE"),
-            AuthorityFile = result.GetValue(authority) ?? Variables.Read("PAXTOR_ETCD_AUTHORITY"),
-            CertificateFile = result.GetValue(certificate) ?? Variables.Read("PAXTOR_ETCD_CERTIFICATE"),
-            CertificateKeyFile = result.GetValue(certificateKey) ?? Variables.Read("PAXTOR_ETCD_CERTIFICATE_KEY"),
-        };
-        if (etcd.PasswordFile is null)
-            etcd.Password = Variables.ReadExact(Credentials.EtcdPassword);
-        etcd.EndpointsOrigin = Variables.ReadList(result, endpoints, "PAXTOR_ETCD_ENDPOINTS")?.Fill(etcd.Endpoints);
+    private static void UsePostgres(CommandSources sources, PaxtorOptions options, ClusterUse use) =>
+        options.Engine = new PostgresEngine(ReadPostgres(sources), use);
+
+    private static void UseEtcd(CommandSources sources, PaxtorOptions options)
+    {
+        EtcdOptions etcd = new();
+        sources.Bind(CommandSettings.OfEtcd, etcd);
+        // The validator refuses both, but the file's flag must be able to override an exported password.
+        if (etcd.PasswordFile is not null)
+            etcd.Password = null;
         options.UseEtcd(etcd);
     }
 
-    private static bool AllowsPlainHttp()
+    private static void ReportUnknown(string name, PaxtorOptions options)
     {
-        try
-        {
-            return Variables.ReadSwitch("PAXTOR_ETCD_ALLOW_PLAIN_HTTP") == true;
-        }
-        catch (PaxtorConfigurationException e)
-        {
-            Output.Warn($"{e.Message} Using false.");
-            return false;
-        }
+        string problem = $"PAXTOR_ENGINE is '{name}'; expected quorum, etcd or postgres.";
+        // With the settings of two engines, a guess could take a lock in the wrong cluster.
+        bool hasOtherEngine =
+            CommandSettings.EtcdEndpoints.IsInEnvironment || CommandSettings.PostgresConnection.IsInEnvironment;
+        if (options.Quorum.Count == 0 || hasOtherEngine)
+            throw new PaxtorConfigurationException(problem);
+        Output.Warn($"{problem} Using quorum.");
+    }
+
+    private static void RefuseFlagsOfOtherEngines(CommandSources sources, string name)
+    {
+        CommandSetting? ofEtcd = Array.Find(CommandSettings.OfEtcd, sources.IsOnCommandLine);
+        CommandSetting? ofPostgres = Array.Find(CommandSettings.OfPostgres, sources.IsOnCommandLine);
+        if (name == Postgres && ofEtcd is not null)
+            throw new PaxtorConfigurationException(
+                $"{ofEtcd.Flag} applies only to etcd, but the engine is '{name}': remove one of them."
+            );
+        if (name != Postgres && ofPostgres is not null)
+            throw new PaxtorConfigurationException(
+                $"{ofPostgres.Flag} is for PostgreSQL, but the engine is '{name}': use --engine postgres."
+            );
+        // The embedded quorum ignores etcd's other flags, on which existing scripts may rely.
+        if (name != Etcd && sources.IsOnCommandLine(CommandSettings.EtcdEndpoints))
+            throw new PaxtorConfigurationException(
+                $"--endpoints applies only to etcd, but the engine is '{name}': add --engine etcd."
+            );
     }
 }

@@ -1,6 +1,6 @@
 using System.CommandLine;
-using System.CommandLine.Parsing;
 using Microsoft.Extensions.Configuration;
+using Npgsql;
 using Paxtor.Foundation.Text;
 using Paxtor.Hosting;
 using Paxtor.Node;
@@ -10,134 +10,216 @@ using Paxtor.Quorum.Storage;
 namespace Paxtor.Cli.Commands;
 
 /// <summary>
-/// Finds the cluster of the application in the working directory. Its settings become the defaults of the command's
-/// variables, so options and variables override them.
+/// Finds the cluster of the application in the working directory, and makes its settings the lowest of the
+/// <see cref="CommandSources"/>. It takes only what a client needs to connect, and not the node's name or directory.
 /// </summary>
-internal static class ProjectSettings
+internal sealed class ProjectSettings
 {
-    /// <summary>Does nothing if an option or a variable says where the cluster is.</summary>
-    /// <returns>The secret of a <see cref="DevelopmentPort"/>, or null.</returns>
-    public static string? Load(ParseResult parsed, string? cluster)
-    {
-        bool hasData = parsed.CommandResult.Command.Options.Any(static o => o.Name == "--data");
-        bool isNamed = Has("--quorum", "PAXTOR_QUORUM", "--endpoints", "PAXTOR_ETCD_ENDPOINTS", "--connection-string");
-        if (isNamed || Has(PostgresOptions.ConnectionVariable) || hasData && Has("--data", Variables.Data))
-            return null;
-        ProjectFolder folder = new();
-        ConfigurationManager root = folder.Configuration;
-        string name =
-            cluster is not null
-            && cluster != root["Paxtor:Cluster"]
-            && (
-                root.GetSection($"Paxtor:{cluster}").Exists()
-                || root.GetConnectionString(cluster) is not null && cluster != "paxtor"
-            )
-                ? cluster
-                : "";
-        IConfigurationSection own = root.GetSection($"Paxtor:{name}".TrimEnd(':'));
-        IConfiguration section = ConnectionString.Apply(name, own, new PaxtorOptions());
-        string? voters = List("Quorum"),
-            endpoints = List("Etcd:Endpoints");
-        DevelopmentPort? running = folder.IsDevelopment ? FindRunning(section, cluster, folder) : null;
-        bool hasRun = folder.IsDevelopment && folder.DataDirectories is not [];
-        // Code selects PostgreSQL, and the package also serves to fence writes with another engine.
-        string? engine = EngineOptions.Canonical(Option("--engine")?.Tokens[0].Value ?? EngineOptions.Variable)
-            ?? (
-                (running?.Node ?? voters) is not null ? "quorum"
-                : endpoints is not null ? EngineOptions.Etcd
-                : own.GetSection(EngineSources.SectionKey).Exists()
-                || ConnectionText.IsOfPostgreSql(root[ConnectionString.KeyOf(name)])
-                || !hasRun && folder.Project.Contains("Paxtor.PostgreSql", StringComparison.Ordinal)
-                    ? EngineOptions.Postgres
-                : null
-            );
-        bool isEmpty = !hasRun && folder.Sources is [] && !own.Exists() && root[ConnectionString.KeyOf(name)] is null;
-        if (isEmpty || engine is not (null or "quorum" or EngineOptions.Etcd or EngineOptions.Postgres))
-            return null;
-        Output.Warn($"using the application's settings: {string.Join(", ", [.. folder.Sources, "the environment"])}.");
-        Set("ENGINE", engine);
-        Set("CLUSTER", running?.Cluster ?? section["Cluster"]);
-        if (EmbeddedOnly.Check([parsed.Tokens[0].Value], parsed) is { } refusal)
-            throw new PaxtorConfigurationException(refusal);
-        if (!Has("--secret-file", "--certificate", "PAXTOR_SECRET", "PAXTOR_SECRET_FILE", "PAXTOR_CERTIFICATE"))
-            Copy("", "SECRET_FILE", "CERTIFICATE", "CERTIFICATE_KEY", "SECRET");
-        if (Has("--certificate", "PAXTOR_CERTIFICATE"))
-            Copy("", "AUTHORITY", "REVOCATION_FILE");
-        if (engine == EngineOptions.Etcd)
-        {
-            Set("ETCD_ENDPOINTS", endpoints);
-            Set("ETCD_USER", section["Etcd:UserName"]);
-            Copy("ETCD_", "PREFIX", "EXACT_PREFIX", "ALLOW_PLAIN_HTTP", "AUTHORITY", "CERTIFICATE", "CERTIFICATE_KEY");
-            if (!Has("PAXTOR_ETCD_PASSWORD"))
-                Copy("ETCD_", "PASSWORD", "PASSWORD_FILE");
-        }
-        else if (engine == EngineOptions.Postgres)
-            UsePostgres(new SettingsRead { Name = name, Section = own });
-        else if (running is null && QuorumSetting.ListsVoters([voters]))
-            Set("QUORUM", voters);
-        else if (hasRun || (running?.Node ?? voters ?? section["Listen"]) is not null)
-            Set("QUORUM", SingleVoter(section, running));
-        return engine == "quorum" ? TypedText.Unpad(running?.Secret) : null;
+    private readonly CommandSources sources;
+    private readonly ProjectFolder folder = new();
 
-        OptionResult? Option(string word) =>
-            parsed
-                .CommandResult.Children.OfType<OptionResult>()
-                .FirstOrDefault(o => !o.Implicit && o.Option.Name == word);
+    /// <summary>The name that the application passes to <c>AddPaxtor</c>. Empty for its default node.</summary>
+    private readonly string nodeName;
+    private readonly IConfigurationSection section;
+    private readonly string? connectionString;
 
-        bool Has(params string[] words) => words.Any(w => Option(w) is not null || Variables.Read(w) is not null);
-
-        string? List(string key) => TypedText.Unpad(string.Join(',', LayeredList.Read(section, key)?.Entries ?? []));
-
-        // ETCD_CERTIFICATE_KEY is Etcd:CertificateKeyFile.
-        void Copy(string prefix, params string[] variables)
-        {
-            foreach (string variable in variables)
-            {
-                string key = prefix.Replace('_', ':') + variable.Replace("_", "", StringComparison.Ordinal);
-                Set(prefix + variable, section[key] ?? section[key + "File"]);
-            }
-        }
-    }
-
-    private static void Set(string variable, string? value) => Variables.Defaults[$"PAXTOR_{variable}"] = value;
-
-    private static void UsePostgres(SettingsRead node)
-    {
-        EngineChoice choice = new EngineSources(node).Read();
-        Set("POSTGRES_SCHEMA", choice.Schema);
-        // Apart, since a password file conflicts with a password in the string.
-        Set("POSTGRES_PASSWORD", choice.ReadPassword());
-        Npgsql.NpgsqlConnectionStringBuilder rest = new(choice.Database.Keywords.ConnectionString) { Password = null };
-        Set("POSTGRES_CONNECTION_STRING", rest.ConnectionString);
-    }
+    /// <summary>The section with the connection string on top.</summary>
+    private readonly IConfiguration settings;
+    private readonly string? voters;
+    private readonly string? etcdEndpoints;
 
     /// <summary>A running node overrides the files, since code or a launch profile may have done so.</summary>
-    private static DevelopmentPort? FindRunning(IConfiguration section, string? cluster, ProjectFolder folder)
+    private readonly DevelopmentPort? running;
+
+    private ProjectSettings(CommandSources sources)
     {
-        string usual = TypedText.Unpad(section["DataDirectory"]) ?? Path.Join(DevelopmentDefaults.Folder, "data");
-        foreach (string directory in folder.DataDirectories.Prepend(usual))
+        this.sources = sources;
+        string? cluster = sources.Read(CommandSettings.Cluster);
+        nodeName = FindNodeName(folder.Configuration, cluster);
+        section = folder.Configuration.GetSection($"Paxtor:{nodeName}".TrimEnd(':'));
+        connectionString = folder.Configuration[ConnectionString.KeyOf(nodeName)];
+        settings = ConnectionString.Apply(nodeName, section, new PaxtorOptions());
+        voters = ReadList("Quorum");
+        etcdEndpoints = ReadList("Etcd:Endpoints");
+        running = folder.IsDevelopment ? FindRunning(cluster) : null;
+    }
+
+    /// <summary>Whether the application has run here as a one-node cluster.</summary>
+    private bool HasRun => folder.IsDevelopment && folder.DataDirectories.Length > 0;
+
+    /// <summary>
+    /// Returns a command's sources, with the application unless a flag or variable says where the cluster is. Only for
+    /// a command that needs a cluster: any other would join one unasked, or fail over settings that it does not use.
+    /// </summary>
+    public static CommandSources Load(ParseResult parsed)
+    {
+        CommandSources sources = new(parsed);
+        bool isClusterGiven =
+            sources.IsSet(CommandSettings.Quorum)
+            || sources.IsSet(CommandSettings.EtcdEndpoints)
+            || sources.IsSet(CommandSettings.PostgresConnection)
+            || (sources.Offers(CommandSettings.Data) && sources.IsSet(CommandSettings.Data));
+        if (!isClusterGiven)
+            new ProjectSettings(sources).AddToSources();
+        return sources;
+    }
+
+    /// <summary><c>--cluster orders</c> means the node of <c>AddPaxtor("orders")</c>, if that has settings.</summary>
+    private static string FindNodeName(ConfigurationManager root, string? cluster)
+    {
+        if (cluster is null || cluster == root["Paxtor:Cluster"])
+            return "";
+        // ConnectionStrings:paxtor belongs to the default node.
+        bool hasConnectionString = cluster != "paxtor" && root.GetConnectionString(cluster) is not null;
+        return hasConnectionString || root.GetSection($"Paxtor:{cluster}").Exists() ? cluster : "";
+    }
+
+    private void AddToSources()
+    {
+        bool hasApplication = HasRun || folder.Sources.Count > 0 || section.Exists() || connectionString is not null;
+        if (!hasApplication)
+            return;
+        string? engine = EngineOptions.ReadName(sources) ?? DetectEngine();
+        // EngineOptions reports a misspelt engine. Given the application's voters, it would use those instead.
+        if (engine is not null && !EngineOptions.IsKnown(engine))
+            return;
+
+        Output.Warn($"using the application's settings: {string.Join(", ", [.. folder.Sources, "the environment"])}.");
+        sources.SetFromApplication(CommandSettings.Engine, engine);
+        sources.SetFromApplication(CommandSettings.Cluster, running?.Cluster ?? settings["Cluster"]);
+        string? refusal = EmbeddedOnly.Check([sources.Parsed.Tokens[0].Value], sources);
+        if (refusal is not null)
+            throw new PaxtorConfigurationException(refusal);
+
+        AddCredential();
+        if (engine == EngineOptions.Etcd)
+            AddEtcd();
+        else if (engine == EngineOptions.Postgres)
+            AddPostgres();
+        else
+            AddVoters();
+    }
+
+    private string? DetectEngine()
+    {
+        if (running is not null || voters is not null)
+            return EngineOptions.Quorum;
+        if (etcdEndpoints is not null)
+            return EngineOptions.Etcd;
+        if (section.GetSection(EngineSources.SectionKey).Exists() || ConnectionText.IsOfPostgreSql(connectionString))
+            return EngineOptions.Postgres;
+        // Code alone can select PostgreSQL. But an application that has run as a voter uses the package for fencing.
+        bool hasPackage = folder.Project.Contains("Paxtor.PostgreSql", StringComparison.Ordinal);
+        return hasPackage && !HasRun ? EngineOptions.Postgres : null;
+    }
+
+    /// <summary>The user's credential replaces the application's as a whole: a secret excludes a certificate.</summary>
+    private void AddCredential()
+    {
+        CommandSetting[] credentials =
+        [
+            CommandSettings.Secret,
+            CommandSettings.SecretFile,
+            CommandSettings.Certificate,
+        ];
+        if (!credentials.Any(sources.IsSet))
+            Copy(settings, [.. credentials, CommandSettings.CertificateKey]);
+        if (sources.IsSet(CommandSettings.Certificate))
+            Copy(settings, [CommandSettings.Authority, CommandSettings.Revocations]);
+    }
+
+    private void AddEtcd()
+    {
+        bool hasOwnPassword = sources.IsSet(CommandSettings.EtcdPassword);
+        Copy(settings.GetSection(ConnectionStringSyntax.Etcd), CommandSettings.OfEtcd);
+        sources.SetFromApplication(CommandSettings.EtcdEndpoints, etcdEndpoints);
+        // The application's file would take precedence over the user's password.
+        if (hasOwnPassword)
+            sources.SetFromApplication(CommandSettings.EtcdPasswordFile, null);
+    }
+
+    private void AddPostgres()
+    {
+        EngineChoice choice = new EngineSources(new SettingSources { Name = nodeName, Section = section }).Read();
+        // The password is passed separately, since --postgres-password-file would conflict with one in the string.
+        NpgsqlConnectionStringBuilder keywords = new(choice.Database.Keywords.ConnectionString) { Password = null };
+        sources.SetFromApplication(CommandSettings.PostgresConnection, keywords.ConnectionString);
+        sources.SetFromApplication(CommandSettings.PostgresPassword, choice.ReadPassword());
+        sources.SetFromApplication(CommandSettings.PostgresSchema, choice.Schema);
+    }
+
+    private void AddVoters()
+    {
+        if (running is not null)
         {
-            string? wanted = cluster ?? (directory == usual ? null : section["Cluster"] ?? "paxtor");
-            if (DevelopmentPort.Find(directory) is not { } port || port.Cluster != (wanted ?? port.Cluster))
-                continue;
-            folder.Sources.Add(directory);
-            return port;
+            sources.SetFromApplication(CommandSettings.Quorum, AsVoter(running.Node, running.Endpoint));
+            sources.DevelopmentSecret = TypedText.Unpad(running.Secret);
+        }
+        else if (QuorumSetting.ListsVoters([voters]))
+        {
+            sources.SetFromApplication(CommandSettings.Quorum, voters);
+        }
+        else if (HasRun || voters is not null || settings["Listen"] is not null)
+        {
+            sources.SetFromApplication(CommandSettings.Quorum, ReadSingleVoter());
+        }
+    }
+
+    private void Copy(IConfiguration from, CommandSetting[] copied)
+    {
+        const string Suffix = "File";
+        foreach (CommandSetting setting in copied)
+        {
+            string key = setting.Property!;
+            // The command also accepts a key that is spelt like its flag, such as Certificate for CertificateFile.
+            bool hasShortKey =
+                key.EndsWith(Suffix, StringComparison.Ordinal)
+                && setting.Flag?.EndsWith(Suffix, StringComparison.OrdinalIgnoreCase) == false;
+            string? underShortKey = hasShortKey ? from[key[..^Suffix.Length]] : null;
+            sources.SetFromApplication(setting, underShortKey ?? from[key]);
+        }
+    }
+
+    private string? ReadList(string key) =>
+        TypedText.Unpad(string.Join(',', LayeredList.Read(settings, key)?.Entries ?? []));
+
+    private DevelopmentPort? FindRunning(string? cluster)
+    {
+        string own = TypedText.Unpad(settings["DataDirectory"]) ?? Path.Join(DevelopmentDefaults.Folder, "data");
+        string wanted = cluster ?? settings["Cluster"] ?? "paxtor";
+        foreach (string directory in folder.DataDirectories.Prepend(own))
+        {
+            DevelopmentPort? port = DevelopmentPort.Find(directory);
+            // Code may have named the cluster, so without --cluster any name will do in the node's own directory.
+            bool acceptsAnyCluster = cluster is null && directory == own;
+            if (port is not null && (acceptsAnyCluster || port.Cluster == wanted))
+            {
+                folder.Sources.Add(directory);
+                return port;
+            }
         }
 
         return null;
     }
 
-    private static string SingleVoter(IConfiguration section, DevelopmentPort? running)
+    private string ReadSingleVoter()
     {
-        string? name = running?.Node
-            ?? TypedText.Unpad(section["Name"])
-            ?? IdentityStore.FindNodeName(TypedText.Unpad(section["DataDirectory"]) ?? "");
-        if (name is null || (running?.Endpoint ?? EndpointSetting.ReadListen(section["Listen"])) is not { } listen)
+        string? name = TypedText.Unpad(settings["Name"])
+            ?? IdentityStore.FindNodeName(TypedText.Unpad(settings["DataDirectory"]) ?? "");
+        string? listen = EndpointSetting.ReadListen(settings["Listen"]);
+        if (name is null || listen is null)
             throw new PaxtorConfigurationException(
                 "The application is not running: start it, or pass --engine or --cluster if its code selects them. "
                     + "Outside Development, or with a credential, a one-node cluster also needs the setting Listen."
             );
+        return AsVoter(name, listen);
+    }
+
+    /// <summary>Returns the entry of <c>Quorum</c> that reaches a node on this machine.</summary>
+    private static string AsVoter(string name, string listen)
+    {
         int colon = Math.Max(0, listen.LastIndexOf(':'));
-        return $"{name}={(listen[..colon] is "*" or "0.0.0.0" or "[::]" ? "localhost" + listen[colon..] : listen)}";
+        bool isOnAllAddresses = listen[..colon] is "*" or "0.0.0.0" or "[::]";
+        return isOnAllAddresses ? $"{name}=localhost{listen[colon..]}" : $"{name}={listen}";
     }
 }

@@ -51,8 +51,6 @@ internal static class LockCommand
 
     public static Command Create()
     {
-        ClusterOptions cluster = new();
-        EngineOptions engine = new();
         Argument<string> key = new("key")
         {
             Description = "The lock key. It is always a string, even 42.",
@@ -68,7 +66,7 @@ internal static class LockCommand
         {
             Description = "Wait at most this many seconds, then exit with code 75, or 69 without a quorum.",
             HelpName = "seconds",
-            CustomParser = ClusterOptions.ParseSeconds,
+            CustomParser = Seconds.Parse,
         };
         Option<int?> conflict = new(ConflictExitCode, "-E")
         {
@@ -107,8 +105,8 @@ internal static class LockCommand
             noQuorum,
             log,
         };
-        cluster.AddTo(result);
-        engine.AddTo(result);
+        result.AddSettings(CommandSettings.OfMember);
+        result.AddSettings(CommandSettings.OfEngines);
         conflict.Expect("an exit code from 0 to 255", static text =>
             byte.TryParse(text, CultureInfo.InvariantCulture, out _)
         );
@@ -132,11 +130,12 @@ internal static class LockCommand
                     parsed.GetValue(noWait) && parsed.GetResult(noQuorum) is null
                         ? NoQuorum.Fail
                         : parsed.GetValue(noQuorum),
-                Timeout = parsed.GetValue(timeout) is { } seconds ? ClusterOptions.Seconds(Timeout, seconds) : null,
+                Timeout = parsed.GetValue(timeout) is { } seconds ? Seconds.ToTime(Timeout, seconds) : null,
             };
             using ILoggerFactory logging = Logging.Factory(parsed.GetValue(log));
-            PaxtorOptions node = cluster.ReadOrFind(parsed);
-            engine.Apply(parsed, node, ClusterUse.Creates);
+            CommandSources sources = ProjectSettings.Load(parsed);
+            PaxtorOptions node = ClusterOptions.Read(sources, CommandSettings.OfMember);
+            EngineOptions.Apply(sources, node, ClusterUse.Creates);
             string[] program = NamedProgram.Locate(parsed.GetRequiredValue(command));
             LockedRun run = new(parsed.GetRequiredValue(key), options, cancellationToken);
             return await run.RunAsync(node, program, parsed.GetValue(conflict) ?? ExitCodes.Busy, logging)

@@ -123,7 +123,8 @@ internal sealed class LockWords
             return;
         bool hasCluster =
             options.Exists(static o => o is "--quorum" or "--engine")
-            || (Variables.Read("PAXTOR_QUORUM") ?? EngineOptions.Variable) is not null;
+            || CommandSettings.Quorum.IsInEnvironment
+            || CommandSettings.Engine.IsInEnvironment;
         for (int i = at; i < words.Length && words[i] != "--"; i++)
         {
             string name = words[i].Split('=')[0];
@@ -247,7 +248,7 @@ internal sealed class LockWords
         static bool Accepts(char letter, string value) =>
             letter switch
             {
-                'w' or 't' or 'E' => value.Length == 0 || ClusterOptions.ParseNumber(value) is not null,
+                'w' or 't' or 'E' => value.Length == 0 || Seconds.ParseNumber(value) is not null,
                 'q' => value is "" or PaxtorOptions.SingleQuorum || value.AsSpan().ContainsAny("@=:"),
                 'c' => value.Length == 0,
                 _ => false,

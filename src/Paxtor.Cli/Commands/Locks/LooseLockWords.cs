@@ -26,8 +26,7 @@ internal static class LooseLockWords
             new Option<string>("--no-quorum"),
             new Option<string>("--log"),
         };
-        new ClusterOptions().AddTo(command);
-        new EngineOptions().AddTo(command, withPostgres: false);
+        command.AddSettings([.. CommandSettings.OfMember, CommandSettings.Engine, .. CommandSettings.OfEtcd]);
         RootCommand root = [command];
         ParserConfiguration parser = new() { ResponseFileTokenReplacer = null };
         ParseResult parsed = root.Parse(words, parser);

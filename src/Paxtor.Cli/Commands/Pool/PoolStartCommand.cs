@@ -51,10 +51,9 @@ internal static class PoolStartCommand
             Description = "Has no effect, because the master of this command never takes jobs.",
             Hidden = true,
         };
-        ClusterOptions cluster = new();
         Command command = new("start", Description) { name, arguments, grace, log, untilInputCloses, noMasterJobs };
         hosts.AddTo(command);
-        cluster.AddToClient(command);
+        command.AddSettings(CommandSettings.OfClient);
         return CommandErrors.SetAction(command, async (parsed, cancellationToken) =>
         {
             PoolOptions options = new()
@@ -66,8 +65,8 @@ internal static class PoolStartCommand
             };
             hosts.Apply(parsed, options);
             if (parsed.GetValue(grace) is { } seconds)
-                options.MasterGrace = ClusterOptions.Seconds("--master-grace", seconds);
-            PaxtorOptions joined = cluster.Read(parsed);
+                options.MasterGrace = Seconds.ToTime("--master-grace", seconds);
+            PaxtorOptions joined = ClusterOptions.ReadClient(new CommandSources(parsed));
             using ILoggerFactory logging = Logging.Factory(parsed.GetValue(log));
             return await RunAsync(
                     options,

@@ -28,9 +28,9 @@ internal static class PostgresCommand
 
     public static Command Create()
     {
-        Option<string?> schema = new("--schema", PostgresOptions.SchemaOption)
+        Option<string?> schema = new("--schema", CommandSettings.PostgresSchema.Flag!)
         {
-            Description = PostgresOptions.SchemaDescription,
+            Description = CommandSettings.PostgresSchema.Description,
             HelpName = "name",
         };
         Option<string?> user = new("--user")
@@ -47,7 +47,8 @@ internal static class PostgresCommand
     {
         try
         {
-            schema ??= Variables.ReadClean(PostgresOptions.SchemaVariable) ?? new PostgreSqlEngineOptions().Schema;
+            schema ??= Variables.ReadClean(CommandSettings.PostgresSchema.Variable!)
+                ?? new PostgreSqlEngineOptions().Schema;
             if (user is ['p', 'g', '_', ..])
                 Output.Warn($"all members of the predefined role '{user}' get write access. Specify the nodes' user.");
             // Not as visible text: an escaped name would be another name.

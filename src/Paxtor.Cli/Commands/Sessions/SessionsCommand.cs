@@ -84,7 +84,7 @@ internal static class SessionsCommand
         {
             Description = "How long to watch for a renewal; 0 to skip that. Default: half the time left, at least 6 s.",
             HelpName = "seconds",
-            CustomParser = ClusterOptions.ParseSeconds,
+            CustomParser = Seconds.Parse,
         };
         Command command = new("end", EndDescription) { target, watch };
         Confirmation confirmation = new(command);
@@ -92,7 +92,7 @@ internal static class SessionsCommand
         {
             string name = call.Get(target);
             await RequireOperatorAsync(call, $"end the session of {name}").ConfigureAwait(false);
-            TimeSpan? time = call.Get(watch) is { } seconds ? ClusterOptions.Seconds("--watch", seconds) : null;
+            TimeSpan? time = call.Get(watch) is { } seconds ? Seconds.ToTime("--watch", seconds) : null;
             NodeSession[] all = await ClusterUsers.ReadSessionsAsync(call.Node, call.Stop).ConfigureAwait(false);
             NodeSession[] found = Array.FindAll(all, s => s.Names.Contains(name));
             if (found.Length > 1)

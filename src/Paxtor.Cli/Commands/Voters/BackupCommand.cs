@@ -49,7 +49,7 @@ internal static class BackupCommand
             }
             else
             {
-                PaxtorOptions options = client.Cluster.ReadToAsk(parsed);
+                PaxtorOptions options = ClusterOptions.ReadToAsk(ProjectSettings.Load(parsed));
                 revision = await client
                     .RunAsync(parsed, options, audit: false, stop, call => call.Node.BackupAsync(path, stop))
                     .ConfigureAwait(false);

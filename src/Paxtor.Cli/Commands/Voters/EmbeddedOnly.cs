@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.CommandLine.Parsing;
 
 namespace Paxtor.Cli.Commands;
 
@@ -7,14 +6,16 @@ namespace Paxtor.Cli.Commands;
 internal static class EmbeddedOnly
 {
     /// <summary>Returns an error if such a command is given another engine, or has one and no voters.</summary>
-    public static string? Check(string[] args, ParseResult parsed)
+    public static string? Check(string[] args, CommandSources sources)
     {
+        ParseResult parsed = sources.Parsed;
         if (args is not [("node" or "backup" or "restore" or "quorum") and var command, ..])
             return null;
         // Help accepts any command line.
         if (parsed.Errors.Count == 0 && parsed.Action != parsed.CommandResult.Command.Action)
             return null;
-        string? engine = EngineOptions.Canonical(Given(args) ?? (HasVoters(parsed) ? null : EngineOptions.Variable));
+        bool hasVoters = sources.IsSet(CommandSettings.Quorum) || sources.IsSet(CommandSettings.Data);
+        string? engine = EngineOptions.Canonical(Given(args) ?? (hasVoters ? null : EngineOptions.ReadName(sources)));
         if (engine is not (EngineOptions.Etcd or EngineOptions.Postgres))
             return null;
         (string name, string tool) =
@@ -42,8 +43,4 @@ internal static class EmbeddedOnly
 
         return null;
     }
-
-    private static bool HasVoters(ParseResult parsed) =>
-        (Variables.Read("PAXTOR_QUORUM") ?? Variables.Read(Variables.Data)) is not null
-        || parsed.CommandResult.Children.Any(static c => c is OptionResult { Option.Name: "--quorum" or "--data" });
 }

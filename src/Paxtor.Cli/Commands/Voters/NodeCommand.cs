@@ -21,43 +21,6 @@ internal static class NodeCommand
 
     public static Command Create()
     {
-        ClusterOptions cluster = new();
-        Option<string?> listen = new("--listen")
-        {
-            Description =
-                "The endpoint to listen on, host:port. Default: as in --quorum; with a DNS name, all addresses.",
-            HelpName = "host:port",
-        };
-        Option<string?> advertise = new("--advertise")
-        {
-            Description =
-                "The endpoint to advertise to other nodes, if it differs. Default: as in --quorum or --listen.",
-            HelpName = "host:port",
-        };
-        Option<string?> zone = new("--zone")
-        {
-            Description = "The failure zone, such as a data center. Environment: PAXTOR_ZONE.",
-            HelpName = "name",
-        };
-        Option<bool?> found = new("--found")
-        {
-            Description =
-                "Whether a node with an empty --data may bootstrap a cluster; with 'false' it can only join one. "
-                + "Default: true. Environment: PAXTOR_FOUND.",
-            HelpName = "true|false",
-        };
-        Option<string?> data = new("--data", "-d")
-        {
-            Description =
-                "The directory for this voter's log and snapshots. With it, a node that is not in --quorum is "
-                + "eligible to become a voter. Environment: PAXTOR_DATA.",
-            HelpName = "directory",
-        };
-        Option<bool?> directIO = new("--direct-io")
-        {
-            Description = "Whether to write the log with direct I/O. Default: true. Environment: PAXTOR_DIRECT_IO.",
-            HelpName = "true|false",
-        };
         Option<string?> health = new("--health")
         {
             Description =
@@ -67,28 +30,18 @@ internal static class NodeCommand
         };
         Option<LogLevel> log = Logging.Option(LogLevel.Information);
         Option<bool> untilInputCloses = CommonOptions.UntilInputCloses();
-        Command command = new("node", Description)
-        {
-            listen,
-            advertise,
-            data,
-            directIO,
-            zone,
-            found,
-            health,
-            log,
-            untilInputCloses,
-        };
-        cluster.AddTo(command);
+        Command command = new("node", Description);
+        command.AddSettings(CommandSettings.OfVoter);
+        command.Add(health);
+        command.Add(log);
+        command.Add(untilInputCloses);
+        command.AddSettings(CommandSettings.OfMember);
         return CommandErrors.SetAction(command, async (result, cancellationToken) =>
         {
-            PaxtorOptions options = cluster.Read(result);
-            options.Listen = result.GetValue(listen);
-            options.Advertise = result.GetValue(advertise);
-            options.Zone = result.GetValue(zone) ?? Variables.Read("PAXTOR_ZONE");
-            options.Found = result.GetValue(found) ?? Variables.ReadSwitch("PAXTOR_FOUND") ?? true;
-            options.DataDirectory = result.GetValue(data) ?? Variables.Read(Variables.Data);
-            options.DirectIO = result.GetValue(directIO) ?? Variables.ReadSwitch("PAXTOR_DIRECT_IO") ?? true;
+            PaxtorOptions options = ClusterOptions.Read(
+                new CommandSources(result),
+                [.. CommandSettings.OfMember, .. CommandSettings.OfVoter]
+            );
             TaskCompletionSource<Exception> fatal = new(TaskCreationOptions.RunContinuationsAsynchronously);
             options.OnFatal = e => fatal.TrySetResult(e);
             using ILoggerFactory logging = Logging.Factory(result.GetValue(log));

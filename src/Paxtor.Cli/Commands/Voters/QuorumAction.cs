@@ -20,7 +20,7 @@ internal static class QuorumAction
         Client client = new(command, withEngines: false);
         return CommandErrors.SetAction(command, (parsed, stop) =>
         {
-            PaxtorOptions options = client.Cluster.ReadToAsk(parsed);
+            PaxtorOptions options = ClusterOptions.ReadToAsk(ProjectSettings.Load(parsed));
             string? directory = parsed.GetValue(data) ?? Variables.Read(Variables.Data);
             MemberSigner? signer = null;
             if (changes || (options.Quorum.Count == 0 && directory is not null))

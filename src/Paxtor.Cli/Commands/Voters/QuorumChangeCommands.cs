@@ -190,7 +190,7 @@ internal static class QuorumChangeCommands
         return QuorumAction.Set(command, changes: true, async call =>
         {
             TimeSpan limit = call.Get(timeout) is { } seconds
-                ? ClusterOptions.Seconds("--timeout", seconds)
+                ? Seconds.ToTime("--timeout", seconds)
                 : Timeout.InfiniteTimeSpan;
             QuorumSteps steps = new(Console.Error);
             call.Node.Quorum.OnProgress = steps.Report;

@@ -98,7 +98,7 @@ public sealed class PaxtorOptions
     /// override part of a string. An empty value in a file removes the setting; an empty variable removes a string, but
     /// not a list.</para>
     /// </remarks>
-    public IList<string> Quorum { get; } = [];
+    public IList<string> Quorum => QuorumList;
 
     /// <summary>
     /// Whether likely configuration mistakes stop startup instead of logging a warning. The default is false; a named
@@ -110,11 +110,10 @@ public sealed class PaxtorOptions
     /// </remarks>
     public bool Strict { get; set; }
 
-    /// <summary>Where <see cref="Quorum"/> was read. Null if only code has set it.</summary>
-    internal SettingOrigin? QuorumOrigin { get; set; }
+    /// <summary><see cref="Quorum"/>, with its source.</summary>
+    internal SettingList QuorumList { get; } = [];
 
-    /// <summary>What reading the configuration has found.</summary>
-    internal SettingsRead Read { get; } = new();
+    internal SettingSources Sources { get; } = new();
 
     /// <summary>Where a node listens that has chosen its own endpoint. Looked up once.</summary>
     internal string? FreePort { get; set; }

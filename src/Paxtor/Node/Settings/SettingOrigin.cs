@@ -15,25 +15,4 @@ internal sealed record SettingOrigin(IReadOnlyList<string> Entries, string Sourc
 
     /// <summary>The list as .NET merges it by index, if that is longer. For use where this one cannot work.</summary>
     public SettingOrigin? Merged { get; init; }
-
-    /// <summary>Returns the origin of a list, which code may have changed since it was read.</summary>
-    public static SettingOrigin Of(IList<string> list, SettingOrigin? read) =>
-        read is not null && list.SequenceEqual(read.Entries) ? read
-        : read is { Entries.Count: > 0 } && read.Entries.All(list.Contains)
-            ? read with
-            {
-                Entries = [.. list],
-                Source = $"{read.Source} and {Code}",
-            }
-        : new SettingOrigin([.. list], Code);
-
-    /// <summary>Makes these entries the content of a list.</summary>
-    /// <returns>This origin, to be kept with the list.</returns>
-    public SettingOrigin Fill(IList<string> list)
-    {
-        list.Clear();
-        foreach (string entry in Entries)
-            list.Add(entry);
-        return this;
-    }
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using Paxtor.Foundation.Text;
 
@@ -9,6 +10,9 @@ namespace Paxtor.Node;
 /// </summary>
 internal static class SettingText
 {
+    /// <summary>Whether a value has anything but padding.</summary>
+    public static bool IsSet([NotNullWhen(true)] string? text) => TypedText.Unpad(text) is not null;
+
     /// <summary>Returns the addresses of a list, whose entries may hold several between commas or lines.</summary>
     public static string[] Split(IEnumerable<string?> entries) =>
         [

@@ -87,9 +87,9 @@ public sealed class SettingErrorTests
     {
         string[] keys =
         [
-            .. SettingNames.Node,
-            .. SettingBinder.NamesOf<LockServiceOptions>().Select(static name => $"Locks:{name}"),
-            .. SettingBinder.NamesOf<ProcessOptions>().Select(static name => $"Processes:{name}"),
+            .. SettingNames.Of<PaxtorOptions>(),
+            .. SettingNames.Of<LockServiceOptions>().Select(static name => $"Locks:{name}"),
+            .. SettingNames.Of<ProcessOptions>().Select(static name => $"Processes:{name}"),
         ];
         string[] texts = ["?", "-1", "0", "10675199.02:48:05", "-10675199.02:48:05", "9223372036854775807", "a\0b"];
         Assert.All(from key in keys from text in texts select (Key: $"Paxtor:{key}", Value: text), static setting =>

@@ -107,7 +107,7 @@ public sealed class StrictTests
             .AddPaxtor(name)
             .Build();
         Assert.Equal(name, Options(host, name).Cluster);
-        Assert.True(Options(host) is { Found: true, Zone: null, Strict: false, Read.Tolerated: [] });
+        Assert.True(Options(host) is { Found: true, Zone: null, Strict: false, Sources.Findings.Tolerated: [] });
     }
 
     [Fact]

@@ -234,15 +234,17 @@ public sealed class NodeSettingsTests
             Engine = isEmbedded ? null : new NoEngine(),
             SessionTimeToLive = TimeSpan.FromSeconds(2),
         };
-        List<string> warnings = [];
-        TimingSetting.Check(options, warnings, []);
+        SettingFindings findings = new();
+        List<string> warnings = findings.Warnings;
+        TimingSetting.Check(options, findings);
         Assert.Contains("only 500 ms without a renewal", Assert.Single(warnings), StringComparison.Ordinal);
         Assert.Equal(isEmbedded, warnings[0].Contains("ElectionTimeout", StringComparison.Ordinal));
 
         options.SessionRenewal = options.SessionMargin = TimeSpan.FromMilliseconds(200);
         if (isEmbedded)
             options.ElectionTimeout = TimeSpan.FromMilliseconds(500);
-        TimingSetting.Check(options, warnings = [], []);
+        warnings.Clear();
+        TimingSetting.Check(options, findings);
         Assert.Empty(warnings);
     }
 

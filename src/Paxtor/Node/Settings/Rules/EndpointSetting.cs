@@ -1,23 +1,55 @@
 using System.Net;
 using System.Net.Sockets;
 using Paxtor.Foundation.Text;
+using Paxtor.Quorum.Client;
 
 namespace Paxtor.Node;
 
 /// <summary>
 /// Reads <c>Listen</c> and <c>Advertise</c>. A template such as Kubernetes' <c>$(POD_IP):4702</c> cannot add brackets
-/// to IPv6 addresses alone, so they are corrected here, to the form that nodes of all versions can dial. Other faults
-/// are left for the transport to report.
+/// to IPv6 addresses alone, so they are corrected here, to the form that nodes of all versions can dial.
+/// <see cref="CredentialCheck"/> has the transport report other mistakes.
 /// </summary>
 internal static class EndpointSetting
 {
-    /// <summary>Removes the brackets around an IPv4 address.</summary>
+    /// <summary>Returns both endpoints, with their defaults.</summary>
+    /// <exception cref="PaxtorConfigurationException">The node advertises an endpoint, but does not listen.</exception>
+    public static (string? Listen, string? Advertise) Read(
+        PaxtorOptions options,
+        MembershipSetting member,
+        SettingOrigin origin
+    )
+    {
+        string? listen = ReadListen(options.Listen);
+        string? advertise = ReadAdvertise(options.Advertise, listen);
+        VoterAddress? ownEntry = member.OwnEntry;
+        if (ownEntry is not null)
+            return (listen ?? DefaultListen(ownEntry), advertise ?? ownEntry.Endpoint);
+        if (listen is not null)
+            return (listen, advertise);
+        if (advertise is not null)
+            throw new PaxtorConfigurationException(
+                "Paxtor:Advertise is set, but this node does not listen: set Paxtor:Listen."
+            );
+
+        // Every node declares the supervisor.
+        bool declaresActors = options.Processes.Classes.Count > 1;
+        if (!declaresActors)
+            return (null, null);
+        options.FreePort ??= ChooseFreePort(options, member, origin);
+        return (options.FreePort, null);
+    }
+
+    /// <summary>Cleans an endpoint, and removes the brackets around an IPv4 address.</summary>
     public static string? ReadListen(string? setting)
     {
-        string? text = TypedText.Unpad(setting) is { } given ? TypedText.Clean(given) : null;
-        return Split(text) is (['[', .. var host, ']'], var port) && Is(AddressFamily.InterNetwork, host)
-            ? host + port
-            : text;
+        string? given = TypedText.Unpad(setting);
+        if (given is null)
+            return null;
+        string text = TypedText.Clean(given);
+        (string host, string port) = Split(text);
+        bool hasBrackets = host.StartsWith('[') && host.EndsWith(']');
+        return hasBrackets && IsAddress(host[1..^1], AddressFamily.InterNetwork) ? host[1..^1] + port : text;
     }
 
     /// <summary>
@@ -26,18 +58,52 @@ internal static class EndpointSetting
     /// </summary>
     public static string? ReadAdvertise(string? setting, string? listen)
     {
-        if (ReadListen(setting) is not { } text)
-            return null;
+        string? text = ReadListen(setting);
+        if (text is null || listen is null)
+            return text;
         (string host, string port) = Split(text);
-        return host is not ['[', ..] && port == Split(listen).Port && Is(AddressFamily.InterNetworkV6, host)
-            ? $"[{host}]{port}"
-            : text;
+        bool lacksBrackets = !host.StartsWith('[') && IsAddress(host, AddressFamily.InterNetworkV6);
+        return lacksBrackets && port == Split(listen).Port ? $"[{host}]{port}" : text;
     }
 
-    /// <summary>The port includes its colon.</summary>
-    private static (string Host, string Port) Split(string? text) =>
-        text?.LastIndexOf(':') is > 0 and int colon ? (text[..colon], text[colon..]) : ("", "");
+    /// <summary>
+    /// A voter whose host is a DNS name listens on all addresses. A container may start before its own name resolves,
+    /// and on Debian that name is 127.0.1.1 on the machine itself, where no other machine reaches it.
+    /// </summary>
+    private static string DefaultListen(VoterAddress voter)
+    {
+        (string host, string port) = Split(voter.Endpoint);
+        bool isDnsName =
+            !IPAddress.TryParse(host, out _)
+            && !host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
+            && !host.EndsWith(".localhost", StringComparison.OrdinalIgnoreCase);
+        return isDnsName ? $"*{port}" : voter.Endpoint;
+    }
 
-    private static bool Is(AddressFamily family, string host) =>
+    /// <summary>Returns where a client listens for calls of its actors, or null if it does so only when told.</summary>
+    private static string? ChooseFreePort(PaxtorOptions options, MembershipSetting member, SettingOrigin origin)
+    {
+        IReadOnlyList<string>? databaseHosts = options.Engine?.ReadHosts();
+        // A database on the loopback address may be a proxy in this pod. Only a credential allows another address.
+        if (databaseHosts is not null)
+            return FreePort.Towards(databaseHosts, avoidsLoopback: SecuritySetting.HasCredential(options));
+        if (options.Sources.ConnectionKey is null)
+            return null;
+        if (options.Engine is null)
+            return FreePort.Towards(member.Listed.Select(static voter => Split(voter.Endpoint).Host.Trim('[', ']')));
+        return FreePort.Towards(SettingText.Split(origin.Entries).Select(HostOfUrl));
+    }
+
+    private static string HostOfUrl(string url) =>
+        Uri.TryCreate(url, UriKind.Absolute, out Uri? uri) ? uri.IdnHost : url;
+
+    /// <summary>The port includes its colon. Both parts are empty if the text lacks one of them.</summary>
+    private static (string Host, string Port) Split(string text)
+    {
+        int colon = text.LastIndexOf(':');
+        return colon > 0 ? (text[..colon], text[colon..]) : ("", "");
+    }
+
+    private static bool IsAddress(string host, AddressFamily family) =>
         IPAddress.TryParse(host, out IPAddress? address) && address.AddressFamily == family;
 }

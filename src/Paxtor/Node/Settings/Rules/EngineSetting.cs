@@ -1,5 +1,3 @@
-using Paxtor.Foundation.Text;
-
 namespace Paxtor.Node;
 
 /// <summary>
@@ -15,47 +13,81 @@ internal static class EngineSetting
     public static void Select(PaxtorOptions options, StoreEngine? engine)
     {
         StoreEngine? earlier = options.Engine;
-        if (earlier is null || (earlier.Name == engine?.Name && !earlier.IsExclusive))
-            options.Engine = engine;
-        else if (earlier.IsExclusive)
-            options.Read.OtherEngine = engine ?? options.Read.OtherEngine;
-        else
-            (options.Engine, options.Read.OtherEngine) = (engine, engine?.IsExclusive == true ? earlier : null);
+        if (earlier?.IsExclusive == true)
+        {
+            options.Sources.OtherEngine = engine ?? options.Sources.OtherEngine;
+            return;
+        }
+
+        options.Engine = engine;
+        if (earlier is not null && earlier.Name != engine?.Name)
+            options.Sources.OtherEngine = engine?.IsExclusive == true ? earlier : null;
     }
 
     /// <summary>Returns why the node's connection string is ignored. An exclusive engine reads it itself.</summary>
     public static string? IgnoredConnection(PaxtorOptions options) =>
-        options.Engine?.IsExclusive == true ? null : options.Read.Warning;
+        options.Engine?.IsExclusive == true ? null : options.Sources.ConnectionWarning;
+
+    public static void WarnOfIgnoredConnection(PaxtorOptions options, SettingFindings findings)
+    {
+        string? warning = IgnoredConnection(options);
+        if (warning is not null)
+            findings.Warnings.Add(warning);
+    }
 
     /// <exception cref="PaxtorConfigurationException">
     /// Another setting contradicts the engine, or a setting of the engine is wrong.
     /// </exception>
-    public static void Check(PaxtorOptions options, StoreEngine engine, string cluster)
+    public static void Check(PaxtorOptions options, string cluster)
     {
-        if (engine.IsExclusive && options.Read.Connection is { } connection)
+        StoreEngine? engine = options.Engine;
+        if (engine is null)
+            return;
+        if (engine.IsExclusive)
+            RefuseSecondEngine(options.Sources, engine);
+        RefuseVoterSettings(options, engine);
+        engine.Check(cluster);
+    }
+
+    /// <summary>Returns the engine's servers or the voters, and adds what was found when they were read.</summary>
+    public static SettingOrigin ReadServers(PaxtorOptions options, SettingFindings findings)
+    {
+        SettingOrigin origin = options.Engine?.ReadServers() ?? options.QuorumList.FindOrigin();
+        if (origin.Warning is not null)
+            findings.Warnings.Add(origin.Warning);
+        if (options.Engine is not null)
+            findings.Tolerated.AddRange(options.Engine.ReadTolerated());
+        if (origin.Tolerated is not null)
+            findings.Tolerated.Add(origin.Tolerated);
+        return origin;
+    }
+
+    private static void RefuseSecondEngine(SettingSources sources, StoreEngine engine)
+    {
+        string? other = sources.OtherEngine?.Name;
+        if (sources.ConnectionKey is not null)
             throw new PaxtorConfigurationException(
-                $"{connection} selects {options.Read.OtherEngine?.Name ?? "the embedded quorum"}, but the code selects "
+                $"{sources.ConnectionKey} selects {other ?? "the embedded quorum"}, but the code selects "
                     + $"{engine.Name}. Nodes on different engines share no locks, so remove one of the two."
             );
-        if (engine.IsExclusive && options.Read.OtherEngine is { } other)
-        {
-            string what = other.Name == engine.Name ? $"{engine.Name} twice" : $"both {other.Name} and {engine.Name}";
-            throw new PaxtorConfigurationException(
-                $"The code selects {what}, but a node has one engine. Remove one of the two calls."
-            );
-        }
+        if (other is null)
+            return;
+        string selected = other == engine.Name ? $"{engine.Name} twice" : $"both {other} and {engine.Name}";
+        throw new PaxtorConfigurationException(
+            $"The code selects {selected}, but a node has one engine. Remove one of the two calls."
+        );
+    }
 
-        bool hasVoters = SettingText.Split(options.Quorum).Length > 0;
-        if (hasVoters || TypedText.Unpad(options.DataDirectory) is not null)
-        {
-            string source = SettingOrigin.Of(options.Quorum, options.QuorumOrigin).Source;
-            throw new PaxtorConfigurationException(
-                $"Paxtor:{(hasVoters ? "Quorum" : "DataDirectory")} and {engine.Setting} conflict: with the engine "
-                    + $"{engine.Name}, this node is not a voter and keeps no data. Set only one of them."
-                    + (hasVoters && source != SettingOrigin.Code ? $" The voters come from {source}." : "")
-            );
-        }
-
-        engine.Check(cluster);
+    private static void RefuseVoterSettings(PaxtorOptions options, StoreEngine engine)
+    {
+        bool hasVoters = !options.QuorumList.IsBlank;
+        if (!hasVoters && !SettingText.IsSet(options.DataDirectory))
+            return;
+        string source = options.QuorumList.FindOrigin().Source;
+        throw new PaxtorConfigurationException(
+            $"Paxtor:{(hasVoters ? "Quorum" : "DataDirectory")} and {engine.Setting} conflict: with the engine "
+                + $"{engine.Name}, this node is not a voter and keeps no data. Set only one of them."
+                + (hasVoters && source != SettingOrigin.Code ? $" The voters come from {source}." : "")
+        );
     }
 }

@@ -1,6 +1,8 @@
+using Paxtor.Processes;
+
 namespace Paxtor.Node;
 
-/// <summary>Checks the ranges of the values in <see cref="ProcessOptions"/>.</summary>
+/// <summary>Checks the values and the actor classes in <see cref="ProcessOptions"/>.</summary>
 internal static class ProcessSetting
 {
     /// <summary>Replaces a wrong value from the configuration by the default, unless checks are strict.</summary>
@@ -8,7 +10,8 @@ internal static class ProcessSetting
     public static void Check(PaxtorOptions options)
     {
         ProcessOptions processes = options.Processes;
-        if (processes.MaxWaitingBytes is < 1 << 20 and long bytes)
+        long? bytes = processes.MaxWaitingBytes;
+        if (bytes < 1024 * 1024)
         {
             Report("MaxWaitingBytes", $"{bytes}. Set it to at least 1048576 (1 MiB), or remove it.");
             processes.MaxWaitingBytes = null;
@@ -28,9 +31,23 @@ internal static class ProcessSetting
         void Report(string name, string text)
         {
             string problem = $"Paxtor:Processes:{name} is {text}";
-            if (options.Strict || options.Read.Section?[$"Processes:{name}"] is null)
+            bool isFromCode = options.Sources.Section?[$"Processes:{name}"] is null;
+            if (options.Strict || isFromCode)
                 throw new PaxtorConfigurationException(problem);
-            options.Read.Tolerated.Add($"{problem} Until then, the default applies.");
+            options.Sources.Findings.Tolerated.Add($"{problem} Until then, the default applies.");
+        }
+    }
+
+    /// <exception cref="PaxtorConfigurationException">A declared class is invalid.</exception>
+    public static ProcessDeclarations ReadDeclarations(PaxtorOptions options)
+    {
+        try
+        {
+            return new ProcessDeclarations(options.Processes, options.StallAllowance);
+        }
+        catch (ContractException e)
+        {
+            throw new PaxtorConfigurationException($"A declared actor class is invalid: {e.Message}", e);
         }
     }
 }

@@ -10,12 +10,18 @@ internal static class QuorumSetting
     /// <summary>The most voters. More of them would make every change slower and nothing safer.</summary>
     public const int MaxVoters = 9;
 
-    /// <summary>Whether the entries are neither blank nor <c>single</c>, so that the node joins other nodes.</summary>
-    public static bool ListsVoters(IEnumerable<string?> setting) =>
-        SettingText.Split(setting) is { Length: > 0 } entries
-        && !entries.Contains(PaxtorOptions.SingleQuorum, StringComparer.OrdinalIgnoreCase);
-
     private const string Example = "'n1@n1.example:4700, n2@n2.example:4700, n3@n3.example:4700'";
+
+    /// <summary>Whether the entries are neither blank nor <c>single</c>, so that the node joins other nodes.</summary>
+    public static bool ListsVoters(IEnumerable<string?> setting)
+    {
+        string[] entries = SettingText.Split(setting);
+        return entries.Length > 0 && !entries.Contains(PaxtorOptions.SingleQuorum, StringComparer.OrdinalIgnoreCase);
+    }
+
+    /// <summary>Whether the only entry is <c>single</c>.</summary>
+    public static bool IsSingle(IEnumerable<string?> setting) =>
+        SettingText.Split(setting).SequenceEqual([PaxtorOptions.SingleQuorum], StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Reads the voters. Returns null for <see cref="PaxtorOptions.SingleQuorum"/>.</summary>
     /// <exception cref="PaxtorConfigurationException">The voters are missing or wrong.</exception>
@@ -43,9 +49,11 @@ internal static class QuorumSetting
                 $"Paxtor:Quorum lists {voters.Length} voters, but at most {MaxVoters} are supported. The other nodes "
                     + "join as clients: give them the same Paxtor:Quorum, without listing them in it."
             );
-        if (Repeated(static v => v.Name, StringComparer.Ordinal) is { } twice)
+        string? twice = Repeated(static v => v.Name, StringComparer.Ordinal);
+        if (twice is not null)
             throw new PaxtorConfigurationException($"Paxtor:Quorum lists the voter {twice} twice.");
-        if (Repeated(static v => v.Endpoint, StringComparer.OrdinalIgnoreCase) is { } shared)
+        string? shared = Repeated(static v => v.Endpoint, StringComparer.OrdinalIgnoreCase);
+        if (shared is not null)
             throw new PaxtorConfigurationException(
                 $"Paxtor:Quorum gives two voters the endpoint {shared}: each needs its own."
             );
@@ -58,7 +66,8 @@ internal static class QuorumSetting
     private static VoterAddress ReadVoter(string entry)
     {
         // The address of a voter may change, and its name never does.
-        if (entry.IndexOf('=', StringComparison.Ordinal) is > 0 and var equals)
+        int equals = entry.IndexOf('=', StringComparison.Ordinal);
+        if (equals > 0)
         {
             string former = entry[..equals].TrimEnd();
             string formerHost = NodeName.IsValid(former) ? NodeName.HostOf(former) : throw Malformed(entry);
@@ -81,7 +90,7 @@ internal static class QuorumSetting
         )
             throw Malformed(entry);
         string host = entry[(at + 1)..colon];
-        bool bracketed = host is ['[', .., ']'];
+        bool bracketed = host.StartsWith('[') && host.EndsWith(']');
 
         // Without brackets, the last group of an IPv6 address would be read as the port.
         if (host.Contains(':', StringComparison.Ordinal) != bracketed)

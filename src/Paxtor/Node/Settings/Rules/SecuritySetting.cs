@@ -39,6 +39,9 @@ internal sealed class SecuritySetting
     private IEnumerable<string> Files =>
         new[] { secretFile, certificateFile, certificateKeyFile, authorityFile, revocationFile }.OfType<string>();
 
+    public static bool HasCredential(PaxtorOptions options) =>
+        SettingText.Split([options.Secret, options.SecretFile, options.CertificateFile]).Length > 0;
+
     /// <summary>Returns a text that changes when a file changes, appears or disappears.</summary>
     public string Fingerprint()
     {

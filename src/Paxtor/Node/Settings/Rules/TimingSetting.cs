@@ -14,7 +14,7 @@ internal static class TimingSetting
     /// <exception cref="PaxtorConfigurationException">
     /// A time is out of range, or two times contradict each other.
     /// </exception>
-    public static void Check(PaxtorOptions options, List<string> warnings, List<string> tolerated)
+    public static void Check(PaxtorOptions options, SettingFindings findings)
     {
         TimeSpan timeToLive = options.SessionTimeToLive;
         TimeSpan margin = options.SessionMargin;
@@ -49,7 +49,7 @@ internal static class TimingSetting
             "it must be between zero and one hour"
         );
         if (options.SessionCrashDelay > LargestTimeToLive - timeToLive)
-            tolerated.Add(
+            findings.Tolerated.Add(
                 $"Paxtor:SessionCrashDelay, {Text(options.SessionCrashDelay)}, and Paxtor:SessionTimeToLive, "
                     + $"{Text(timeToLive)}, add up to more than one hour, the maximum TTL of a lease, so other nodes "
                     + "may take over before the delay has passed. Shorten one of them."
@@ -81,19 +81,19 @@ internal static class TimingSetting
             "it must be greater than zero and at most ten minutes"
         );
         if (options.RequestTimeout > TimeSpan.FromSeconds(2))
-            warnings.Add(
+            findings.Warnings.Add(
                 $"Paxtor:RequestTimeout is {Text(options.RequestTimeout)}: the 'no quorum' error may take longer than "
                     + "the usual 2 s to be reported."
             );
         if (options.ElectionTimeout > TimeSpan.FromSeconds(1.8))
-            warnings.Add(
+            findings.Warnings.Add(
                 $"Paxtor:ElectionTimeout is {Text(options.ElectionTimeout)}: quorum loss is detected only after this "
                     + "time, which is longer than the usual 2 s."
             );
         TimeSpan slack = timeToLive - margin - renewal;
         bool elects = options.Engine is null;
         if (slack < (elects ? options.ElectionTimeout * 3 : TimeSpan.FromSeconds(1.5)))
-            warnings.Add(
+            findings.Warnings.Add(
                 $"Paxtor:SessionTimeToLive, {Text(timeToLive)}, is short"
                     + (elects ? $" compared with Paxtor:ElectionTimeout, {Text(options.ElectionTimeout)}" : "")
                     + $": when the leader fails, nodes may lose their sessions and locks. "

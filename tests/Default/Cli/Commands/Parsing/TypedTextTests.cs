@@ -28,7 +28,7 @@ public sealed class TypedTextTests
             ["DataDirectory"] = "a–b",
         };
         PaxtorOptions options = new();
-        new SettingBinder().BindAll(settings, options);
+        new SettingBinder(new()).Bind(settings, options);
         Assert.Equal(
             (TimeSpan.FromSeconds(30), DurabilityMode.Memory, "a–b"),
             (options.SessionTimeToLive, options.Durability, options.DataDirectory)

@@ -62,7 +62,7 @@ public sealed class PasswordTests(PasswordTests.Server server) : IClassFixture<P
     private NpgsqlDataSource SourceOf(HostApplicationBuilder builder) =>
         EngineSettings
             .Read(
-                new EngineSources(new SettingsRead { Section = builder.Configuration.GetSection("Paxtor") }),
+                new EngineSources(new SettingSources { Section = builder.Configuration.GetSection("Paxtor") }),
                 "paxtor",
                 Wait.Limit,
                 log

@@ -1,0 +1,60 @@
+using System.Globalization;
+using Paxtor.Foundation.Text;
+using Paxtor.State;
+
+namespace Paxtor.Hosting;
+
+/// <summary>The spellings of switches, choices, numbers and times.</summary>
+internal static class SettingParser
+{
+    /// <summary>Those that .NET's binder accepts.</summary>
+    private static readonly string[] HexPrefixes = ["#", "0x", "&h"];
+
+    /// <summary>Returns the value, or null if the text is not one of this type.</summary>
+    public static object? Parse(string typed, Type type)
+    {
+        string text = TypedText.Clean(typed);
+        if (type.IsEnum)
+            return Enum.TryParse(type, text, ignoreCase: true, out object? member) ? member : null;
+        if (type == typeof(bool))
+            return bool.TryParse(text, out bool flag) ? flag : null;
+        if (type == typeof(TimeSpan))
+            return ParseTime(text);
+        if (type == typeof(long))
+            return ParseInt64(text);
+        if (type == typeof(int))
+            return ParseInt32(text);
+        throw new NotSupportedException($"A setting cannot have the type {type}.");
+    }
+
+    /// <summary>Says what <see cref="Parse"/> expects, for an error.</summary>
+    public static string Describe(Type type)
+    {
+        if (type.IsEnum)
+            return string.Join(" or ", Enum.GetNames(type));
+        if (type == typeof(bool))
+            return "true or false";
+        if (type == typeof(TimeSpan))
+            return "a time with a unit, such as 30s, 500ms or 1m30s, or as 00:00:30";
+        if (type == typeof(int))
+            return "a whole number up to 2147483647, without a unit or separators";
+        return "a whole number, without a unit or separators";
+    }
+
+    private static TimeSpan? ParseTime(string text) =>
+        TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out TimeSpan time) ? time : DurationText.Read(text);
+
+    private static int? ParseInt32(string text)
+    {
+        long? number = ParseInt64(text);
+        return number is >= int.MinValue and <= int.MaxValue ? (int)number : null;
+    }
+
+    private static long? ParseInt64(string text)
+    {
+        string prefix = Array.Find(HexPrefixes, p => text.StartsWith(p, StringComparison.OrdinalIgnoreCase)) ?? "";
+        NumberStyles style = prefix.Length > 0 ? NumberStyles.HexNumber : NumberStyles.Integer;
+        ReadOnlySpan<char> digits = text.AsSpan(prefix.Length);
+        return long.TryParse(digits, style, CultureInfo.InvariantCulture, out long number) ? number : null;
+    }
+}

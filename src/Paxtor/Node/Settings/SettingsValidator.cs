@@ -1,0 +1,85 @@
+using Paxtor.Foundation.Text;
+
+namespace Paxtor.Node;
+
+/// <summary>
+/// Validates the options of every node, whether a host, the <c>paxtor</c> command or code has filled them. The rules
+/// are in the folder <c>Rules</c>, and the first one that fails throws.
+/// </summary>
+internal static class SettingsValidator
+{
+    /// <inheritdoc cref="NodeSettings.Read"/>
+    public static NodeSettings Validate(PaxtorOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        SettingFindings findings = new();
+        EngineSetting.WarnOfIgnoredConnection(options, findings);
+
+        // The session's times, Heartbeat, and all timeouts.
+        TimingSetting.Check(options, findings);
+        ProcessSetting.Check(options);
+        OnLost onLost = OnLostSetting.Read(options);
+        string cluster = NameSetting.ReadCluster(options);
+        MembershipSetting.CheckDurability(options);
+        LockSetting.Check(options.Locks);
+
+        // An engine adds its own rules here: EngineRules for PostgreSql:*, and EtcdSettings for Etcd:*.
+        EngineSetting.Check(options, cluster);
+        TimeSpan grace = TimingSetting.Grace(options);
+        SettingOrigin origin = EngineSetting.ReadServers(options, findings);
+        ApplyStrict(options, findings);
+
+        // Quorum, DataDirectory and Name: first each by itself, and then together.
+        MembershipSetting member = MembershipSetting.Read(options, origin, findings);
+        (string? listen, string? advertise) = EndpointSetting.Read(options, member, origin);
+
+        // Secret, SecretFile, and the files with certificates.
+        NodeCredentials credentials = new(new SecuritySetting(options), options.CredentialInterval);
+        CredentialCheck.Run(credentials.Now, options, member);
+        PauseSetting pauses = PauseSetting.Read(options, member.IsSingle, credentials.Now.Access.Role);
+
+        return new NodeSettings
+        {
+            Options = options.Copy(),
+            Name = member.Name,
+            Cluster = cluster,
+            Listen = listen,
+            Advertise = advertise,
+            Voters = member.Voters,
+            Origin = origin,
+            Engine = options.Engine,
+            IsVoter = member.IsVoter,
+            Zone = TypedText.Unpad(options.Zone) ?? "",
+            DataDirectory = member.DataDirectory,
+            SavesDiskSpace =
+                member.DataDirectory is not null && (options.IsDevelopment ?? PauseSetting.IsDevelopmentProcess()),
+            Credentials = credentials,
+            Session = new SessionOptions
+            {
+                TimeToLive = options.SessionTimeToLive,
+                RenewalInterval = TimingSetting.Renewal(options),
+                Margin = options.SessionMargin,
+                Grace = grace,
+                OnLost = onLost,
+                CrashDelay = options.SessionCrashDelay,
+                PauseAllowance = pauses.Allowance,
+            },
+            Pauses = pauses,
+            RequestTimeout = new TimeSpan(Math.Max(options.RequestTimeout.Ticks, options.StallAllowance.Ticks)),
+            Declarations = ProcessSetting.ReadDeclarations(options),
+            CopiesLocalMessages = options.Processes.CopyLocalMessages,
+            IsSoleVoterOfTest = member.IsSingle && options.Host == HostKind.Test,
+            Warnings = findings.Warnings,
+        };
+    }
+
+    /// <summary>Turns tolerated mistakes into an error or warnings. Rules that tolerate one must run first.</summary>
+    private static void ApplyStrict(PaxtorOptions options, SettingFindings findings)
+    {
+        // The host reports the binder's findings as errors itself, together with this exception.
+        findings.ThrowIfInvalid(options.Strict);
+        findings.Warnings.AddRange(
+            options.Sources.Findings.Tolerated.Union(findings.Tolerated, StringComparer.Ordinal)
+        );
+    }
+}
