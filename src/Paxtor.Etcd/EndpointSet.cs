@@ -29,15 +29,6 @@ internal sealed partial class EndpointSet : IDisposable
     /// <summary>The age of a pending probe at which the other members are probed as well.</summary>
     private static readonly TimeSpan SlowAfter = TimeSpan.FromMilliseconds(400);
 
-    /// <summary>The age of a pending probe at which it is abandoned, with the connections to its member.</summary>
-    private static readonly TimeSpan AbandonAfter = TimeSpan.FromMilliseconds(1_200);
-
-    /// <summary>
-    /// The age of the last proof at which the quorum counts as lost. The loss must be reported within 2 s, and it may
-    /// be seen one <see cref="TickInterval"/> late.
-    /// </summary>
-    private static readonly TimeSpan QuorumLostAfter = TimeSpan.FromMilliseconds(1_600);
-
     /// <summary>The interval at which the members are asked whether they lead.</summary>
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
 
@@ -88,7 +79,7 @@ internal sealed partial class EndpointSet : IDisposable
         endpoints =
         [
             .. settings.Endpoints.Select(address => new EtcdEndpoint(address, () =>
-                new GrpcChannel(address, settings.Tls, AbandonAfter + loop.StallAllowance)
+                new GrpcChannel(address, settings.Tls, loop.Timeouts.EtcdProbe)
             )),
         ];
         proxies = new ProxyCheck(loop, new WatchCodec(new KeySpace(settings.Prefix), reader));
@@ -169,7 +160,7 @@ internal sealed partial class EndpointSet : IDisposable
         if (guard.IsBlocked)
             return;
         lastProof = Math.Max(lastProof, sentAt);
-        if (loop.Time.GetTimestamp() - lastProof >= loop.Time.ToTimestamp(QuorumLostAfter))
+        if (loop.Time.GetTimestamp() - lastProof >= loop.Time.ToTimestamp(loop.Timeouts.EtcdSilence))
             return;
         if (!observers.HasQuorum)
         {
@@ -223,7 +214,7 @@ internal sealed partial class EndpointSet : IDisposable
     private void OnTick()
     {
         long now = loop.Time.GetTimestamp();
-        if (observers.HasQuorum && now - lastProof >= loop.Time.ToTimestamp(QuorumLostAfter + loop.StallAllowance))
+        if (observers.HasQuorum && now - lastProof >= loop.Time.ToTimestamp(loop.Timeouts.EtcdSilence))
         {
             LogQuorumGone(logger, Problem);
             suspect = true;
@@ -232,7 +223,7 @@ internal sealed partial class EndpointSet : IDisposable
         else if (
             !observers.HasQuorum
             && !guard.IsBlocked
-            && now - lastProof >= loop.Time.ToTimestamp(QuorumLostAfter)
+            && now - lastProof >= loop.Time.ToTimestamp(loop.Timeouts.EtcdSilence)
             && Problem != loggedProblem
         )
         {
@@ -240,7 +231,7 @@ internal sealed partial class EndpointSet : IDisposable
             LogNoQuorum(logger, loggedProblem);
         }
 
-        long abandonAfter = loop.Time.ToTimestamp(AbandonAfter + loop.StallAllowance);
+        long abandonAfter = loop.Time.ToTimestamp(loop.Timeouts.EtcdProbe);
         foreach (EtcdEndpoint endpoint in endpoints)
         {
             if (endpoint.Probe is { } probe && now - probe.SentAt >= abandonAfter)
@@ -399,7 +390,7 @@ internal sealed partial class EndpointSet : IDisposable
 
     private async Task AskStatusAsync(EtcdEndpoint endpoint, string? usedToken)
     {
-        using CancellationTokenSource timeout = new(AbandonAfter, TimeProvider.System);
+        using CancellationTokenSource timeout = new(loop.Timeouts.EtcdProbe, TimeProvider.System);
         GrpcChannel channel = endpoint.Channel;
         GrpcReply reply = await channel
             .CallAsync(GrpcMethod.Status, MaintenanceCodec.Empty, usedToken, ProbeAnswerBytes, timeout.Token)

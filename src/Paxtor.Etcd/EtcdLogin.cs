@@ -29,9 +29,6 @@ internal sealed partial class EtcdLogin(
     /// <summary>The time-out of a login.</summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(120);
 
-    /// <summary>How long the member of a first login may be silent while another responds. It doubles.</summary>
-    private static readonly TimeSpan FirstPatience = TimeSpan.FromSeconds(3);
-
     /// <summary>
     /// How long a first login may take once its connection has been replaced. That connection may be dead, but more
     /// often its member is busy with the logins of others. It doubles.
@@ -81,7 +78,7 @@ internal sealed partial class EtcdLogin(
             }
             else
             {
-                isLost = HasPassed(FirstPatience, login.HeardAt);
+                isLost = HasPassed(loop.Timeouts.EtcdLoginSilence, login.HeardAt);
             }
 
             if (isLost)
@@ -118,8 +115,9 @@ internal sealed partial class EtcdLogin(
         pending?.Cancellation.Cancel();
     }
 
+    /// <summary>Whether a time limit has passed, which doubles with each failed login.</summary>
     private bool HasPassed(TimeSpan first, long since) =>
-        loop.Time.GetElapsedTime(since) >= new Backoff(first, Timeout).Delay(failures) + loop.StallAllowance;
+        loop.Time.GetElapsedTime(since) >= new Backoff(first, Timeout).Delay(failures);
 
     /// <summary>Reads the password, and sends it unless it is the one to skip.</summary>
     private async Task SendAsync(GrpcChannel channel, string? skipped, CancellationToken cancellationToken)

@@ -27,12 +27,6 @@ internal sealed class EtcdMembers(
 
     private const int MaxAnswerBytes = 1 << 20;
 
-    /// <summary>The time-out of each request.</summary>
-    private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(1);
-
-    /// <summary>The time-out of the first list. Without it, members have no names, and some are missing.</summary>
-    private static readonly TimeSpan FirstListTimeout = TimeSpan.FromSeconds(10);
-
     /// <summary>The age at which the members are asked again. Dashboards want to know twice a second.</summary>
     private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(1);
 
@@ -74,7 +68,7 @@ internal sealed class EtcdMembers(
             newest = Array.FindIndex(answers, static a => a.IsReached);
         if (newest >= 0)
         {
-            TimeSpan limit = listed.Count == 0 ? FirstListTimeout : AnswerTimeout;
+            TimeSpan limit = listed.Count == 0 ? loop.Timeouts.EtcdFirstList : loop.Timeouts.EtcdStatus;
             GrpcReply list = await CallAsync(connections[newest].Channel, GrpcMethod.MemberList, token, limit)
                 .ConfigureAwait(false);
             // A proxy that is not recognized yet lists itself, without a header.
@@ -133,7 +127,7 @@ internal sealed class EtcdMembers(
         {
             // The settings do not name it. It gets the token if that travels encrypted, or stays on this machine.
             bool isSecure = address.Scheme == Uri.UriSchemeHttps;
-            using GrpcChannel channel = new(address, settings.Tls, AnswerTimeout + loop.StallAllowance);
+            using GrpcChannel channel = new(address, settings.Tls, loop.Timeouts.EtcdStatus);
             answer = await AskAsync(address, channel, isSecure || address.IsLoopback ? token : null)
                 .ConfigureAwait(false);
         }
@@ -196,7 +190,7 @@ internal sealed class EtcdMembers(
     {
         if (listedAlarms is { } known && loop.Time.GetElapsedTime(known.At) < MaxAlarmAge)
             return known.All;
-        TimeSpan limit = listedAlarms is null ? FirstListTimeout : AnswerTimeout;
+        TimeSpan limit = listedAlarms is null ? loop.Timeouts.EtcdFirstList : loop.Timeouts.EtcdStatus;
         GrpcReply reply = await CallAsync(channel, GrpcMethod.Alarm, token, limit).ConfigureAwait(false);
         IReadOnlyList<string> alarms = reply.IsOk ? MaintenanceCodec.ReadAlarms(reply.Body) : listedAlarms?.All ?? [];
         listedAlarms = (alarms, loop.Time.GetTimestamp());
@@ -211,7 +205,8 @@ internal sealed class EtcdMembers(
     {
         if (failure == ProxyCheck.Refusal)
             return new Answer(address, default, Proxy);
-        GrpcReply reply = await CallAsync(channel, GrpcMethod.Status, token, AnswerTimeout).ConfigureAwait(false);
+        GrpcReply reply = await CallAsync(channel, GrpcMethod.Status, token, loop.Timeouts.EtcdStatus)
+            .ConfigureAwait(false);
         if (reply.IsDenied)
             return await AskWithoutStatusAsync(address, channel, token).ConfigureAwait(false);
         if (EtcdErrors.Of(reply) == CallVerdict.NotAuthenticated)
@@ -231,8 +226,8 @@ internal sealed class EtcdMembers(
     private async Task<Answer> AskWithoutStatusAsync(Uri address, GrpcChannel channel, string? token)
     {
         GrpcReply[] replies = await Task.WhenAll(
-                CallAsync(channel, GrpcMethod.MemberList, token, AnswerTimeout),
-                CallAsync(channel, GrpcMethod.Range, token, AnswerTimeout, probeFrame)
+                CallAsync(channel, GrpcMethod.MemberList, token, loop.Timeouts.EtcdStatus),
+                CallAsync(channel, GrpcMethod.Range, token, loop.Timeouts.EtcdStatus, probeFrame)
             )
             .ConfigureAwait(false);
         (GrpcReply list, GrpcReply read) = (replies[0], replies[1]);
@@ -259,7 +254,7 @@ internal sealed class EtcdMembers(
         byte[]? frame = null
     )
     {
-        using CancellationTokenSource timeout = new(limit + loop.StallAllowance, TimeProvider.System);
+        using CancellationTokenSource timeout = new(limit, TimeProvider.System);
         return await channel
             .CallAsync(method, frame ?? MaintenanceCodec.Empty, token, MaxAnswerBytes, timeout.Token)
             .ConfigureAwait(false);

@@ -43,12 +43,6 @@ public sealed class ChildProcess : IAsyncDisposable
         return new ChildProcess(Process.Start(info)!);
     }
 
-    public static ChildProcess StartHasty(string program, params string[] arguments) =>
-        Start(program, arguments, Hasty);
-
-    /// <summary>Gives a program its real deadlines, for a test that waits for one of them or outlasts it.</summary>
-    public static void Hasty(ProcessStartInfo info) => info.Environment.Remove(TestOptions.StallVariable);
-
     /// <summary>Runs a program to its end.</summary>
     public static async Task<(int Code, string Output, string Errors)> RunAsync(
         string program,

@@ -9,7 +9,9 @@ public static class Deadlines
     /// <summary>For calls that must not time out on a busy machine.</summary>
     public static readonly CallOptions PatientCalls = new() { Timeout = TestOptions.RequestTimeout };
 
-    /// <summary>Lets requests, calls and the session outlast the stalls of a busy machine.</summary>
+    /// <summary>
+    /// Lets requests, calls, the session and the timeouts that derive from them outlast the stalls of a busy machine.
+    /// </summary>
     public static PaxtorOptions Patient(this PaxtorOptions options)
     {
         options.RequestTimeout = TestOptions.RequestTimeout;
@@ -28,11 +30,10 @@ public static class Deadlines
         options.SessionRenewal = TimeSpan.FromMilliseconds(500);
     }
 
-    /// <summary>Gives a node its real deadlines, for a test that waits for one of them or outlasts it.</summary>
+    /// <summary>Gives a node the default timeouts, for a test that waits for one of them or outlasts it.</summary>
     public static void Hasty(PaxtorOptions options)
     {
         options.RequestTimeout = new PaxtorOptions().RequestTimeout;
-        options.StallAllowance = TimeSpan.Zero;
         options.Processes.CallTimeout = CallOptions.Default.Timeout;
     }
 }

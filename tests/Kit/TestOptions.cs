@@ -6,15 +6,9 @@ namespace Paxtor.Tests;
 /// </summary>
 public static class TestOptions
 {
-    /// <summary>The environment variable that gives <see cref="StallAllowance"/> to every node.</summary>
-    public const string StallVariable = Paxtor.Foundation.Loop.EventLoop.StallVariable;
-
     public static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
 
     public static readonly TimeSpan SessionTimeToLive = TimeSpan.FromSeconds(60);
-
-    /// <summary>What a node adds to its built-in deadlines.</summary>
-    public static readonly TimeSpan StallAllowance = TimeSpan.FromSeconds(15);
 
     /// <summary>Chooses a number of rounds, seeds or items: the full one in <c>./test.sh --long</c>.</summary>
     public static int Scale(int quick, int full) =>

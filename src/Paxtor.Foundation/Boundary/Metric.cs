@@ -20,7 +20,10 @@ internal sealed class Metric(Instrument? instrument)
     public static void CatchUp() => Queue.CatchUp();
 
     /// <summary>Briefly waits for the queued measurements. Not on a thread of a node.</summary>
-    public static void Flush() => Queue.Flush(Queue.Patience);
+    public static void Flush() => Flush(Queue.Patience);
+
+    /// <inheritdoc cref="Outlet{T}.Flush"/>
+    public static void Flush(TimeSpan limit) => Queue.Flush(limit);
 
     public void Add(long change, Tag first = default, Tag second = default)
     {

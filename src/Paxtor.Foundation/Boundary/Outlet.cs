@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Pool;
 using Paxtor.Foundation.Time;
 
@@ -38,11 +37,8 @@ internal sealed class Outlet<T>(string name, int capacity, Action<T> deliver, Ti
     /// <summary>The timestamp by which the waits so far are within their share.</summary>
     private long paidAt;
 
-    /// <summary>Lengthens the waits, for tests on a busy machine.</summary>
-    public bool IsPatient { get; init; } = EventLoop.ReadStallAllowance() > TimeSpan.Zero;
-
     /// <summary>The longest wait of <see cref="CatchUp"/>.</summary>
-    public TimeSpan Patience => TimeSpan.FromMilliseconds(IsPatient ? 1_000 : 50);
+    public TimeSpan Patience { get; } = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Queues an item, or returns false if the queue is full.</summary>
     public bool TryAdd(in T item)
@@ -73,7 +69,7 @@ internal sealed class Outlet<T>(string name, int capacity, Action<T> deliver, Ti
             return;
         long begun = time.GetTimestamp();
         long credit = time.ToTimestamp(Patience) * Share;
-        if (!IsPatient && Volatile.Read(ref paidAt) - begun >= credit)
+        if (Volatile.Read(ref paidAt) - begun >= credit)
             return;
         Flush(Patience);
         long now = time.GetTimestamp();

@@ -1,5 +1,5 @@
 using System.ComponentModel;
-using System.Globalization;
+using Paxtor.Foundation.Time;
 
 namespace Paxtor.Foundation.Loop;
 
@@ -15,8 +15,6 @@ namespace Paxtor.Foundation.Loop;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class EventLoop
 {
-    internal const string StallVariable = "PAXTOR_TEST_STALL_ALLOWANCE";
-
     /// <summary>
     /// The node's clock. Where the platform supports it, timestamps keep advancing while the machine is suspended.
     /// </summary>
@@ -28,20 +26,8 @@ public abstract class EventLoop
     /// <summary>Whether the calling code runs on this loop.</summary>
     public abstract bool IsCurrent { get; }
 
-    /// <summary>
-    /// Added to the node's short deadlines, so that a stall of its machine or of a peer changes no answer. Zero except
-    /// in tests, and set before the loop is used. Nothing that safety depends on, such as a lease, may add it.
-    /// </summary>
-    internal TimeSpan StallAllowance { get; set; }
-
-    /// <summary>
-    /// Returns the default of <see cref="StallAllowance"/>. It comes from the environment, so that it also reaches the
-    /// nodes that a test does not configure: those of pools, commands, samples and other programs.
-    /// </summary>
-    internal static TimeSpan ReadStallAllowance() =>
-        byte.TryParse(Environment.GetEnvironmentVariable(StallVariable), CultureInfo.InvariantCulture, out byte seconds)
-            ? TimeSpan.FromSeconds(seconds)
-            : TimeSpan.Zero;
+    /// <summary>The timeouts of the node, on the clock <see cref="Time"/>. Set before the loop is used.</summary>
+    internal NodeTimeouts Timeouts { get; set; } = NodeTimeouts.Default;
 
     /// <summary>Queues a work item. Thread-safe, except in the simulator.</summary>
     /// <param name="item">

@@ -61,7 +61,7 @@ internal sealed partial class QuorumStore : ICoordinationStore, IStoreStatus, IN
         Loop = loop;
         Limits = options.Limits;
         this.logger = logger;
-        this.voters = new VoterSet(loop, network, voters, local, options.SilenceTimeout, logger);
+        this.voters = new VoterSet(loop, network, voters, local, logger);
         calls = new QuorumCallDispatcher(loop, this.voters, options);
         watches = new QuorumWatchMultiplexer(loop, this.voters, options);
         sweepTicks = loop.Time.ToTimestamp(options.SweepInterval);

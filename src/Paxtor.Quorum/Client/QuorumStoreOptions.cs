@@ -11,12 +11,6 @@ internal sealed record QuorumStoreOptions
     /// </summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromMilliseconds(1_800);
 
-    /// <summary>
-    /// The time without a status after which a voter no longer counts as one with a quorum. Voters send their status at
-    /// least twice a second. Default 1.5 s.
-    /// </summary>
-    public TimeSpan SilenceTimeout { get; init; } = TimeSpan.FromMilliseconds(1_500);
-
     /// <summary>The interval at which deadlines are checked. Default 100 ms.</summary>
     public TimeSpan SweepInterval { get; init; } = TimeSpan.FromMilliseconds(100);
 
@@ -49,7 +43,6 @@ internal sealed record QuorumStoreOptions
     {
         Check(SweepInterval >= TimeSpan.FromMilliseconds(1), nameof(SweepInterval), "must be at least 1 ms");
         Check(RequestTimeout >= SweepInterval, nameof(RequestTimeout), "must be at least SweepInterval");
-        Check(SilenceTimeout > SweepInterval, nameof(SilenceTimeout), "must be more than SweepInterval");
         Check(RetryPause > TimeSpan.Zero, nameof(RetryPause), "must be positive");
         Check(MaxInFlight is >= 1 and <= MaxSlots, nameof(MaxInFlight), $"must be 1 to {MaxSlots}");
         Check(MaxQueued >= 0, nameof(MaxQueued), "must not be negative");

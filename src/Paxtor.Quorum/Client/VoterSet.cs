@@ -65,7 +65,6 @@ internal sealed class VoterSet
         INetwork network,
         IReadOnlyList<VoterAddress> seeds,
         ILocalVoter? local,
-        TimeSpan silenceTimeout,
         ILogger? logger
     )
     {
@@ -75,7 +74,7 @@ internal sealed class VoterSet
         dialer = new VoterDialer(network, seeds, logger);
         choice = new ClusterChoice(seeds, loop.Time, logger);
         this.seeds = list = seeds;
-        silenceTicks = loop.Time.ToTimestamp(silenceTimeout + loop.StallAllowance);
+        silenceTicks = loop.Time.ToTimestamp(loop.Timeouts.VoterSilence);
         leftBehindTicks = loop.Time.ToTimestamp(QuorumVoterOptions.LeftBehindAfter);
         Local = local is null ? null : new VoterLink(network.LocalName, peer: null);
         voters = Local is null ? [] : [Local];

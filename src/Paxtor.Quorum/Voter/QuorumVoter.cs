@@ -401,7 +401,7 @@ internal sealed class QuorumVoter : INetworkHandler
             return;
         if (message.From != from.VoterId || message.To != driver.Raft.Id)
             return; // it is for or from a data directory that the node had before
-        driver.Step(from, message);
+        driver.Step(message);
     }
 
     private void OnSnapshotChunk(PeerConnection from, ReadOnlySpan<byte> bytes)

@@ -57,9 +57,6 @@ internal sealed record QuorumVoterOptions
     /// </summary>
     public TimeSpan ElectionTimeout { get; init; } = TimeSpan.FromMilliseconds(800);
 
-    /// <summary>How much longer a voter waits for its disk, and for <see cref="StalledVoters"/>. Default 0.</summary>
-    public TimeSpan StallAllowance { get; init; }
-
     /// <summary>
     /// The maximum time that a request waits for a leader. Then it is answered with "no quorum". Default 1.5 s.
     /// </summary>

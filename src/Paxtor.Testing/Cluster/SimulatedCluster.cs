@@ -98,9 +98,6 @@ public sealed class SimulatedCluster
 
     internal QuorumStoreOptions StoreOptions { get; init; } = new();
 
-    /// <summary>See <see cref="PaxtorOptions.StallAllowance"/>.</summary>
-    internal TimeSpan StallAllowance { get; init; }
-
     /// <summary>Gets what the locks, names and processes of all nodes log. For checks.</summary>
     internal ILoggerFactory Loggers { get; init; } = NullLoggerFactory.Instance;
 
@@ -203,7 +200,6 @@ public sealed class SimulatedCluster
                 Voters = VoterAddresses,
                 HeartbeatInterval = Options.Heartbeat,
                 ElectionTimeout = Options.ElectionTimeout,
-                StallAllowance = StallAllowance,
                 SnapshotEntries = Options.SnapshotEntries,
                 SnapshotStepBytes = 1024,
                 SnapshotTailEntries = Options.SnapshotTailEntries,

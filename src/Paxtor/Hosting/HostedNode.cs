@@ -172,7 +172,7 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
         LoopAutoResetEvent pause = new(locks.Loop);
         // The next answer may predate a database that was created just before a request. The one after that cannot.
         (object? seen, LockRequest[] waiting, LockRequest[] stuck) = (null, [], []);
-        TimeSpan interval = NodeWarnings.FirstQuorumTime / 2;
+        TimeSpan interval = TimeSpan.FromSeconds(1);
         for (; !HostStarted.IsCancellationRequested; await pause.WaitAsync(interval).ConfigureAwait(false))
         {
             if (store.Absence is not { } absence || absence == seen)

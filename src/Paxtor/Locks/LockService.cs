@@ -83,7 +83,7 @@ internal sealed class LockService
     public EventLoop Loop { get; }
 
     /// <summary>The longest wait for an answer of a quorum. Thread-safe.</summary>
-    public TimeSpan QuorumTimeout => TimedLockRequest.QuorumTimeoutOn(Loop);
+    public TimeSpan QuorumTimeout => Loop.Timeouts.QuorumReply;
 
     public SessionManager Sessions { get; }
 

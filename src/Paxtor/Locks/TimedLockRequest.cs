@@ -13,13 +13,6 @@ namespace Paxtor.Locks;
 /// </remarks>
 internal abstract class TimedLockRequest(LockService service) : LoopItem
 {
-    /// <summary>
-    /// The longest wait for an answer of a quorum, for requests with <see cref="NoQuorum.Fail"/>,
-    /// <see cref="NoQuorum.Return"/> or a time-out of zero. It is less than the 2 s that <see cref="NoQuorum"/>
-    /// promises.
-    /// </summary>
-    private static readonly TimeSpan DefaultQuorumTimeout = TimeSpan.FromMilliseconds(1750);
-
     private CancellationTokenRegistration registration;
     private LoopTimer? timeoutTimer;
     private LoopTimer? quorumTimer;
@@ -71,8 +64,6 @@ internal abstract class TimedLockRequest(LockService service) : LoopItem
     /// </summary>
     private TimeSpan Stalled => new(Math.Min(Service.Loop.Time.GetElapsedTime(AskedAt).Ticks, Silence.Ticks));
 
-    public static TimeSpan QuorumTimeoutOn(EventLoop loop) => DefaultQuorumTimeout + loop.StallAllowance;
-
     /// <summary>
     /// Holds back the answer to a request that has given up, for the grace period at most, until the store no longer
     /// shows the request. Otherwise the caller's next try, on any node, could be refused because of it.
@@ -82,7 +73,7 @@ internal abstract class TimedLockRequest(LockService service) : LoopItem
     {
         LoopTimer? timer = null;
         timer = loop.CreateTimer(_ => Give(), null);
-        timer.Arm(GracePeriodOn(loop));
+        timer.Arm(loop.Timeouts.LockWithdrawal);
         return Give;
 
         void Give()
@@ -184,9 +175,6 @@ internal abstract class TimedLockRequest(LockService service) : LoopItem
         return true;
     }
 
-    /// <summary>How long a request that gives up waits for the store at most.</summary>
-    private static TimeSpan GracePeriodOn(EventLoop loop) => TimeSpan.FromSeconds(1) + loop.StallAllowance;
-
     private void OnTimeout()
     {
         Invariants.Assert(!IsAnswered);
@@ -213,7 +201,7 @@ internal abstract class TimedLockRequest(LockService service) : LoopItem
     /// <summary>How much longer the store's answer may take after the timeout.</summary>
     private TimeSpan LeftForStore()
     {
-        (TimeSpan quorum, TimeSpan grace) = (Service.QuorumTimeout, GracePeriodOn(Service.Loop));
+        (TimeSpan quorum, TimeSpan grace) = (Service.QuorumTimeout, Service.Loop.Timeouts.LockWithdrawal);
         // An upgrade reports no answers of the store, so it gets the longer of the two limits below.
         if (this is LockUpgrade)
             return Blocks ? new(Math.Max((quorum - Limit).Ticks, grace.Ticks)) : quorum - Silence;

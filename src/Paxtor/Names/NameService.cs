@@ -131,7 +131,7 @@ internal sealed class NameService : IClusterNames
     /// </summary>
     public ValueTask<Pid> StartAsync(NamedProcessSpec spec, CancellationToken cancellationToken) =>
         FindAsync(
-            new NameLookup(spec) { ProblemTimeout = CallOptions.Default.Timeout + Loop.StallAllowance },
+            new NameLookup(spec) { ProblemTimeout = Loop.Timeouts.ActorLookup },
             NameResolver.ReplyTimeoutOf(spec.Options.StartTimeout),
             cancellationToken
         );

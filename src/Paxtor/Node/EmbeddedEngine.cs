@@ -333,7 +333,6 @@ internal sealed partial class EmbeddedEngine(
             Voters = settings.Voters,
             HeartbeatInterval = settings.Options.Heartbeat,
             ElectionTimeout = settings.Options.ElectionTimeout,
-            StallAllowance = settings.Options.StallAllowance,
             SnapshotEntries = settings.Options.SnapshotEntries,
             Limits = limits,
             Access = new StoreAccess(limits),

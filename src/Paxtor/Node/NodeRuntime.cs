@@ -141,7 +141,7 @@ internal sealed partial class NodeRuntime
             ?? BootTimeProvider.Instance;
         Loop = new SerialLoop(time, RandomNumberGenerator.GetInt32(int.MaxValue), Failure.Report)
         {
-            StallAllowance = settings.Options.StallAllowance,
+            Timeouts = NodeTimeouts.Derive(settings.RequestTimeout, settings.Session.SurvivedStall),
         };
         Shutdown.Add(StopPhase.Close, Loop.Dispose);
         if (settings.Options.OnFatal is null)

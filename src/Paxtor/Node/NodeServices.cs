@@ -69,7 +69,6 @@ internal sealed class NodeServices
             CopiesMessages = options.CopiesMessages,
             Filters = options.Filters,
         };
-        RemotingOptions remoting = new();
         Remoting = new Remoting(
             store.Loop,
             options.Network,
@@ -78,10 +77,7 @@ internal sealed class NodeServices
             declarations,
             options.IsKeptByQuorum,
             options.Listens,
-            remoting with
-            {
-                ConnectTimeout = remoting.ConnectTimeout + store.Loop.StallAllowance,
-            },
+            new RemotingOptions(),
             loggers.CreateLogger("Paxtor.Processes")
         )
         {

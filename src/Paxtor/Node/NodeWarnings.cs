@@ -13,9 +13,6 @@ internal static partial class NodeWarnings
     /// <summary>What a store says whose server is up, but was restored.</summary>
     private const string Pause = "No lock is granted";
 
-    /// <summary>Longer than the first election takes.</summary>
-    public static readonly TimeSpan FirstQuorumTime = TimeSpan.FromSeconds(2);
-
     /// <summary>How often a lasting problem is logged again.</summary>
     private static readonly TimeSpan RepeatInterval = TimeSpan.FromHours(1);
 
@@ -26,7 +23,7 @@ internal static partial class NodeWarnings
         node.Shutdown.Add(StopPhase.Abort, () => ApplicationCode.Failed -= onCallbackFailed);
         if (node.Store is QuorumStore quorum)
             node.After(node.Settings.Session.TimeToLive, timer => CheckVoters(node.Settings, quorum, timer, node.Log));
-        node.After(FirstQuorumTime + node.Loop.StallAllowance, _ =>
+        node.After(node.Loop.Timeouts.FirstQuorum, _ =>
         {
             // A node that is alone can only be slow.
             if (node.Reporter.Status is { HasQuorum: false, SessionValid: false } status && !node.Engine.IsAlone)

@@ -13,9 +13,6 @@ internal sealed class Predecessors(SerialLoop loop, NodeServices services, strin
     /// <summary>Ends the wait, since a node that does not answer may also be alive behind a firewall.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
 
-    /// <summary>A readiness probe of Kubernetes times out after a second.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(700);
-
     private readonly long begun = loop.Time.GetTimestamp();
     private volatile bool isOver;
 
@@ -23,12 +20,12 @@ internal sealed class Predecessors(SerialLoop loop, NodeServices services, strin
     public async Task<string?> CheckAsync(CancellationToken cancellationToken)
     {
         // The answers need the thread pool.
-        if (isOver || services.Starvation.IsStarved || loop.Time.GetElapsedTime(begun) > Limit + loop.StallAllowance)
+        if (isOver || services.Starvation.IsStarved || loop.Time.GetElapsedTime(begun) > Limit)
             return null;
         Member[] hosts = await loop.RunOnLoopAsync(() => ValueTask.FromResult(Hosts()))
             .WaitAsync(cancellationToken)
             .ConfigureAwait(false);
-        using CancellationTokenSource patience = new(Patience + loop.StallAllowance, loop.Time);
+        using CancellationTokenSource patience = new(loop.Timeouts.ReadinessProbe, loop.Time);
         bool[] answers = await Task.WhenAll(hosts.Select(h => AnswersAsync(h, patience.Token))).ConfigureAwait(false);
         if (Array.IndexOf(answers, false) is >= 0 and int silent)
             return $"The earlier node {hosts[silent].Name} does not answer. Its actors move when its session expires.";

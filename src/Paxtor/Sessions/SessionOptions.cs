@@ -25,6 +25,9 @@ public sealed record SessionOptions
     /// </summary>
     public TimeSpan Margin { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>The longest stall that the session survives, even if it begins just before a renewal.</summary>
+    internal TimeSpan SurvivedStall => TimeToLive - Margin - (RenewalInterval ?? TimeToLive / 3);
+
     /// <summary>See <see cref="PaxtorOptions.SessionGrace"/>. Whole seconds.</summary>
     internal TimeSpan Grace { get; init; }
 

@@ -30,14 +30,6 @@ internal sealed class StateWriter(
     LockKey name = default
 )
 {
-    /// <summary>
-    /// The time for which a save is tried while there is no quorum, if none of its copies can commit.
-    /// </summary>
-    private static readonly TimeSpan QuorumTimeout = TimeSpan.FromSeconds(2);
-
-    /// <summary>The time for which a save is repeated while its fate is unknown.</summary>
-    private static readonly TimeSpan UnknownTimeout = TimeSpan.FromSeconds(10);
-
     private readonly EventLoop loop = store.Loop;
     private readonly Queue<LoopCompletion<bool>> waiting = [];
     private long revision = found?.ModRevision ?? 0;
@@ -146,7 +138,7 @@ internal sealed class StateWriter(
             catch (NoQuorumException e)
             {
                 // It says nothing of an earlier copy, which may still commit.
-                if (unknown is null && loop.Time.GetElapsedTime(begin) >= QuorumTimeout + loop.StallAllowance)
+                if (unknown is null && loop.Time.GetElapsedTime(begin) >= loop.Timeouts.SaveWithoutQuorum)
                     return new SaveResult(SaveOutcome.NoQuorum, e.Message);
             }
             catch (InvalidStoreRequestException e)
@@ -158,7 +150,7 @@ internal sealed class StateWriter(
                     );
             }
 
-            if (unknown is not null && loop.Time.GetElapsedTime(begin) >= UnknownTimeout + loop.StallAllowance)
+            if (unknown is not null && loop.Time.GetElapsedTime(begin) >= loop.Timeouts.SaveWithUnknownOutcome)
             {
                 isOver = true;
                 return new SaveResult(SaveOutcome.Unknown, unknown);

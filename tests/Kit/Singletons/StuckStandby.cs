@@ -8,7 +8,7 @@ public static class StuckStandby
     {
         await using ChildProcess leader = ChildProcess.Start("TestWorker", "stuck", "leader@127.0.0.1", engine);
         await leader.LineAsync(static l => l == "BEGIN");
-        await using ChildProcess stuck = ChildProcess.StartHasty("TestWorker", "stuck", "stuck@127.0.0.1", engine);
+        await using ChildProcess stuck = ChildProcess.Start("TestWorker", "stuck", "stuck@127.0.0.1", engine);
         Assert.Equal("READY", await stuck.LineAsync());
         await using ChildProcess healthy = ChildProcess.Start("TestWorker", "stuck", "healthy@127.0.0.1", engine);
         Assert.Equal("READY", await healthy.LineAsync());

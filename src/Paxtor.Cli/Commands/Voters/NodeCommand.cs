@@ -57,7 +57,7 @@ internal static class NodeCommand
                 string cause = (await fatal.Task.ConfigureAwait(false)).Message;
                 // The console blocks if nobody reads it.
                 await Task.Run(() => Output.Warn($"fatal node error: {cause}"), CancellationToken.None)
-                    .WaitAsync(TimeSpan.FromSeconds(2) + options.StallAllowance, CancellationToken.None)
+                    .WaitAsync(TimeSpan.FromSeconds(2), CancellationToken.None)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 Environment.Exit(ExitCodes.Fatal);
                 return ExitCodes.Fatal;

@@ -103,29 +103,20 @@ internal sealed class ConnectionThread : LoopItem
             routines = new StoreRoutines(settings, connection, log);
         }
 
-        long begun = loop.Time.GetTimestamp();
-        while (true)
+        contact.BeginWait();
+        try
         {
-            try
-            {
-                contact.BeginWait();
-                call!(routines, known);
-                contact.EndWait();
-                connectedTo ??= routines.Endpoint;
-                return;
-            }
-            catch (PostgresException e)
-            {
-                contact.EndWait();
-                // The stored routines fix the lock timeout, so only a repetition lengthens it.
-                bool repeats =
-                    e is { SqlState: PostgresErrorCodes.LockNotAvailable, InvariantSeverity: "ERROR" }
-                    && !isAbandoned
-                    && loop.Time.GetElapsedTime(begun) < loop.StallAllowance;
-                if (!repeats)
-                    throw;
-            }
+            call!(routines, known);
         }
+        catch (PostgresException)
+        {
+            // An error is an answer too, so the server is not silent.
+            contact.EndWait();
+            throw;
+        }
+
+        contact.EndWait();
+        connectedTo ??= routines.Endpoint;
     }
 
     private CallFailure? Try(Action action)

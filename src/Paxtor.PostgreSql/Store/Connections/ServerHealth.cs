@@ -7,9 +7,6 @@ namespace Paxtor.PostgreSql;
 /// <summary>Decides whether the server counts as a quorum, and logs each new problem once. On the loop.</summary>
 internal sealed partial class ServerHealth : IDisposable
 {
-    /// <summary>A node polls every second, and must notice the loss of the quorum within two.</summary>
-    private static readonly TimeSpan SilenceLimit = TimeSpan.FromMilliseconds(1950);
-
     private readonly EventLoop loop;
     private readonly StoreConnection connection;
     private readonly ObservedLeases leases;
@@ -55,7 +52,7 @@ internal sealed partial class ServerHealth : IDisposable
             answers.Record(failure);
             // A running timer rearms itself for the time left, which is cheaper than moving it after each call.
             if (!isArmed)
-                timer.Arm(SilenceLimit);
+                timer.Arm(loop.Timeouts.PostgreSqlSilence);
             isArmed = true;
         }
 
@@ -64,7 +61,7 @@ internal sealed partial class ServerHealth : IDisposable
 
     private void OnTimer()
     {
-        TimeSpan left = answers.CheckSilence(SilenceLimit + loop.StallAllowance);
+        TimeSpan left = answers.CheckSilence(loop.Timeouts.PostgreSqlSilence);
         isArmed = !answers.IsSilent;
         if (isArmed)
             timer.Arm(left);

@@ -82,8 +82,7 @@ internal sealed class DiskSpeed(QuorumVoterOptions options, TimeProvider clock, 
             awakeSince = now;
         Stalls =
             persisting.TryPeek(out var oldest)
-            && now - Math.Max(oldest.At, awakeSince)
-                > clock.ToTimestamp((2 * options.ElectionTimeout) + options.StallAllowance);
+            && now - Math.Max(oldest.At, awakeSince) > clock.ToTimestamp(2 * options.ElectionTimeout);
         string? problem =
             Stalls ? "The voter's disk is not responding: a write to its log is pending."
             : now < slowUntil ? "The voter's disk is slow. Move other writers off it, or use a faster one."
@@ -111,7 +110,7 @@ internal sealed class DiskSpeed(QuorumVoterOptions options, TimeProvider clock, 
         // A follower may learn of a commit only after its own write, so it has nothing to compare with.
         bool lags = took > HarmlessLag && (!leads || took > (EqualFactor * committed) + HarmlessLag);
         IsBehind = AddsUp(ref behindTime, lags, took, Patience) || (IsBehind && lags);
-        if (AddsUp(ref slowTime, took > SlowWrite, took, Patience + options.StallAllowance) || (leads && IsBehind))
+        if (AddsUp(ref slowTime, took > SlowWrite, took, Patience) || (leads && IsBehind))
             slowUntil = now + clock.ToTimestamp(ReportedFor);
     }
 }

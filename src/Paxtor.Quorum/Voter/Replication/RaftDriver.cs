@@ -26,7 +26,6 @@ internal sealed class RaftDriver
     private readonly LeaseCommands leaseCommands;
     private readonly LeaderBatcher batcher;
     private readonly SnapshotTaker taker;
-    private readonly StalledVoters? stalled;
     private readonly RaftOutput output = new();
     private readonly ProtoWriter response = new(1024);
     private readonly ProtoWriter entries = new(4096);
@@ -61,7 +60,6 @@ internal sealed class RaftDriver
         oldEntries = raft.LastIndex;
         Raft = raft;
         Disk = new DiskSpeed(options, clock, raft, logger);
-        stalled = options.StallAllowance > TimeSpan.Zero ? new StalledVoters(raft, connections, options) : null;
         leases = new LeaseDeadlines(machine, clock);
         machine.LeaseObserver = leases;
         leaseCommands = new LeaseCommands(options, machine, leases, responder);
@@ -152,9 +150,8 @@ internal sealed class RaftDriver
     ) => batcher.Accept(origin, operation, request, router);
 
     /// <summary>Passes a message of another voter to the core.</summary>
-    public void Step(PeerConnection from, in RaftMessage message)
+    public void Step(in RaftMessage message)
     {
-        stalled?.Hear(from, message.Type);
         Raft.Step(message);
         Disk.SeeCommit();
     }
@@ -168,8 +165,7 @@ internal sealed class RaftDriver
     /// <param name="router">Routes requests that cannot be proposed.</param>
     public void Tick(int ticks, long stoodStill, RequestRouter router)
     {
-        if (stalled?.SkipHeartbeat() != true)
-            TickCore(ticks);
+        TickCore(ticks);
         long now = clock.GetTimestamp();
         if (stoodStill > 0)
             leases.ExtendAll(stoodStill);

@@ -14,9 +14,6 @@ namespace Paxtor.Names;
 /// <param name="count">The number of messages that it has announced.</param>
 internal sealed class ExpectedMail(EventLoop loop, ProcessCell cell, string from, int count)
 {
-    /// <summary>The longest time without a message. The other node may have died.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
-
     private static readonly TimeSpan Beat = TimeSpan.FromMilliseconds(50);
 
     private readonly LoopAutoResetEvent complete = new(loop);
@@ -44,7 +41,8 @@ internal sealed class ExpectedMail(EventLoop loop, ProcessCell cell, string from
     /// <summary>Waits for the messages, and puts them at the front of the mailbox.</summary>
     public async ValueTask WaitAsync()
     {
-        TimeSpan patience = Patience + loop.StallAllowance;
+        // The other node may have died.
+        TimeSpan patience = loop.Timeouts.PeerReply;
         // A process that must exit has to begin for that, in time for the end of its session.
         while (arrived < count && cell.Phase == ProcessPhase.Starting && loop.Time.GetElapsedTime(lastAt) < patience)
             await complete.WaitAsync(Beat).ConfigureAwait(false);

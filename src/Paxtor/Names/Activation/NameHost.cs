@@ -20,11 +20,6 @@ namespace Paxtor.Names;
 /// </remarks>
 internal sealed class NameHost(NameService service, NameClaims claims)
 {
-    /// <summary>
-    /// The time for which a start is tried without a quorum. Then the reply is <see cref="StartNameOutcome.NoQuorum"/>.
-    /// </summary>
-    private static readonly TimeSpan QuorumTimeout = TimeSpan.FromMilliseconds(1750);
-
     public static readonly ExitReason RemovedReason = ExitReason.ShutdownWith("the actor was removed");
 
     private readonly Dictionary<LockKey, Activation> hosted = [];
@@ -350,7 +345,7 @@ internal sealed class NameHost(NameService service, NameClaims claims)
                 Loop.Time.GetUtcNow().ToUnixTimeMilliseconds(),
                 request.Restarts
             );
-            long deadline = Loop.Time.GetTimestamp() + Loop.Time.ToTimestamp(QuorumTimeout + Loop.StallAllowance);
+            long deadline = Loop.Time.GetTimestamp() + Loop.Time.ToTimestamp(Loop.Timeouts.QuorumReply);
             bool mayCreate = request is { Restart: NameRestart.Permanent, MovesFrom: 0, NeedsSpec: false };
             ClaimResult result = await claims
                 .ClaimAsync(

@@ -28,8 +28,6 @@ internal sealed class NameBalancer(NameService service, SessionManager sessions)
     /// <summary>The longest time for handing over before the other nodes are asked for their counts again.</summary>
     private static readonly TimeSpan RoundTime = TimeSpan.FromSeconds(10);
 
-    private static readonly TimeSpan CountTimeout = TimeSpan.FromSeconds(2);
-
     /// <summary>Up to <see cref="MovesPerBeat"/> names begin to move at each beat: 100 a second.</summary>
     private static readonly TimeSpan Beat = TimeSpan.FromMilliseconds(100);
 
@@ -155,7 +153,7 @@ internal sealed class NameBalancer(NameService service, SessionManager sessions)
                     NameCountCodec.WriteRequest,
                     static (in ReplyFrame reply, NodeLink link) =>
                         new NameTaker(link.Name, link.Access, NameCountCodec.Read(reply.Payload)),
-                    CountTimeout + service.Loop.StallAllowance,
+                    service.Loop.Timeouts.PeerReply,
                     member.Left
                 )
                 .ConfigureAwait(false);

@@ -14,12 +14,6 @@ namespace Paxtor.Names;
 /// </remarks>
 internal sealed class NameHandover(NameService service)
 {
-    /// <summary>
-    /// The time limit for moving the claims of a node that leaves, for all requested nodes together. The process is
-    /// started after that.
-    /// </summary>
-    private static readonly TimeSpan HandoverTimeout = TimeSpan.FromSeconds(2);
-
     /// <summary>The number of nodes to request before the name is released without a hand-over.</summary>
     private const int MaxAsked = 3;
 
@@ -35,12 +29,14 @@ internal sealed class NameHandover(NameService service)
         // A node that stays has time to wait for the start, unless that may take for ever. Messages are sent after the
         // reply, so the start must not come before it.
         bool isAwaited = name.MovesTo is not null && mail == 0 && name.Request.StartTimeout >= TimeSpan.Zero;
-        TimeSpan limit = isAwaited ? NameResolver.ReplyTimeoutOf(name.Request.StartTimeout) : HandoverTimeout;
+        // One limit covers all nodes that are asked. Unless it is awaited, the actor starts after its claim has moved.
+        TimeSpan limit = isAwaited
+            ? NameResolver.ReplyTimeoutOf(name.Request.StartTimeout)
+            : service.Loop.Timeouts.PeerReply;
         // Giving up costs a save, which would only add to the queue in which a mass of moves waits.
         if (name.Request.Handover is not null)
             limit += TimeSpan.FromMilliseconds(asking);
-        long deadline =
-            service.Loop.Time.GetTimestamp() + service.Loop.Time.ToTimestamp(limit + service.Loop.StallAllowance);
+        long deadline = service.Loop.Time.GetTimestamp() + service.Loop.Time.ToTimestamp(limit);
         uint[] methods = service.Host.Forwarding.Of(name.Pid.Number)?.Methods ?? [];
         bool isForMethod = service.Versions.LacksHere(name.Request.Class, name.Request.Method);
         while (asked.Count <= MaxAsked && !name.Session!.IsLost && Choose(name, methods, asked) is { } node)

@@ -55,9 +55,6 @@ internal sealed class TopicActor(ProcessContext context)
     /// <summary>Restarts a topic that nobody calls, to tell its actors of a crash or to remove its state.</summary>
     public static readonly ReminderChange WakeUp = ReminderChange.Set("wake", Schedule.Every(TimeSpan.FromMinutes(1)));
 
-    /// <summary>How long an exit waits to learn how far the subscribed actors have come.</summary>
-    public static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(2);
-
     /// <summary>
     /// The pause between rounds of offers, per actor. Without it, the offers for one message would hold up the next
     /// publisher, and no batch would ever form.
@@ -194,7 +191,7 @@ internal sealed class TopicActor(ProcessContext context)
             .. offering.DistinctBy(static s => s.OffersOn).Select(static s => s.WithdrawAsync()),
             .. offering.Select(static s => s.Delivery),
         ];
-        TimeSpan limit = StopTimeout + Name.Host.Loop.StallAllowance;
+        TimeSpan limit = Name.Host.Loop.Timeouts.PeerReply;
         if (replies is not [])
             await Task.WhenAny(Task.WhenAll(replies), Task.Delay(limit, cell.Time, Name.Lost)).ConfigureAwait(true);
         foreach (TopicSubscriber subscriber in subscribers.Values)

@@ -131,7 +131,8 @@ internal sealed class TopicInbox<T>(TopicFeeds<T> feeds, ProcessCell actor, Lock
     /// </summary>
     private async Task WaitForHandlerAsync(CancellationToken withdrawn)
     {
-        TimeSpan patience = (TopicActor.StopTimeout + feeds.Service.Loop.StallAllowance) / 2;
+        // Half of the time for which an exiting topic waits for this node.
+        TimeSpan patience = feeds.Service.Loop.Timeouts.PeerReply / 2;
         while (Progress.IsUnfinished && !posted.IsCompleted)
         {
             await Task.WhenAny(posted, Task.Delay(patience, Actor.Time, CancellationToken.None)).ConfigureAwait(true);

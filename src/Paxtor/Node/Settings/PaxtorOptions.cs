@@ -1,3 +1,4 @@
+using Paxtor.Foundation.Time;
 using Paxtor.Node;
 using Paxtor.Quorum.Voter;
 
@@ -190,13 +191,6 @@ public sealed class PaxtorOptions
     /// <summary>Whether the node behaves as on a platform without TLS 1.3. Set by tests.</summary>
     internal bool LacksTls13 { get; set; }
 
-    /// <summary>
-    /// Lengthens the deadlines that have no setting, and the election timeout while voters are connected but silent. It
-    /// is also the least <see cref="RequestTimeout"/> and <see cref="ProcessOptions.CallTimeout"/>. Zero, except in
-    /// Paxtor's own tests, which share a busy machine.
-    /// </summary>
-    internal TimeSpan StallAllowance { get; set; } = Foundation.Loop.EventLoop.ReadStallAllowance();
-
     /// <summary>How often the files with credentials are read again. Set by tests.</summary>
     internal TimeSpan CredentialInterval { get; set; } = TimeSpan.FromSeconds(10);
 
@@ -357,7 +351,12 @@ public sealed class PaxtorOptions
     /// The timeout of one store request, from 100 ms to 1 min. The default is 1.8 s, so that quorum loss is reported
     /// within 2 s.
     /// </summary>
-    public TimeSpan RequestTimeout { get; set; } = TimeSpan.FromMilliseconds(1_800);
+    /// <remarks>
+    /// On a slow or overloaded machine, raise both this and <see cref="SessionTimeToLive"/>. The node's other waits for
+    /// the store, for other nodes and for the thread pool then grow by as much as this timeout, but by no more than
+    /// about a third of what the TTL has grown. In return, it takes that much longer to notice a hung server or node.
+    /// </remarks>
+    public TimeSpan RequestTimeout { get; set; } = NodeTimeouts.DefaultRequestTimeout;
 
     /// <summary>The limits of the node's locks.</summary>
     public LockServiceOptions Locks { get; set; } = new();

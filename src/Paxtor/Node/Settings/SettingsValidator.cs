@@ -65,7 +65,7 @@ internal static class SettingsValidator
                 PauseAllowance = pauses.Allowance,
             },
             Pauses = pauses,
-            RequestTimeout = new TimeSpan(Math.Max(options.RequestTimeout.Ticks, options.StallAllowance.Ticks)),
+            RequestTimeout = options.RequestTimeout,
             Declarations = ProcessSetting.ReadDeclarations(options),
             CopiesLocalMessages = options.Processes.CopyLocalMessages,
             IsSoleVoterOfTest = member.IsSingle && options.Host == HostKind.Test,

@@ -27,15 +27,13 @@ internal sealed class ProcessDeclarations
 
     /// <summary>Checks classes and their contracts.</summary>
     /// <param name="options">The classes, and the serializer for types that Paxtor does not write itself.</param>
-    /// <param name="leastTimeout">See <see cref="PaxtorOptions.StallAllowance"/>.</param>
     /// <exception cref="ContractException">A class or contract cannot be used, or two have the same name.</exception>
-    public ProcessDeclarations(ProcessOptions options, TimeSpan leastTimeout = default)
+    public ProcessDeclarations(ProcessOptions options)
     {
         ScheduleJsonConverter.Register();
         clients = options.Clients.ToFrozenDictionary();
         MaxWaitingBytes = options.MaxWaitingBytes;
-        bool isTooShort = options.CallTimeout != Timeout.InfiniteTimeSpan && options.CallTimeout < leastTimeout;
-        CallOptions = new CallOptions { Timeout = isTooShort ? leastTimeout : options.CallTimeout };
+        CallOptions = new CallOptions { Timeout = options.CallTimeout };
         (plainSerializer, verifies) = (options.Serializer, options.VerifyRoundTrips);
         Serializer = new DeclaringSerializer(plainSerializer, verifies, this);
         List<ProcessDeclaration> declared = [.. options.Classes.Select(c => Declare(c.Value.Type, c.Value.Names))];

@@ -8,8 +8,6 @@ namespace Paxtor.Processes;
 /// </remarks>
 internal sealed class CycleSearch(ProcessRuntime runtime, AwaitedCalls calls)
 {
-    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(1);
-
     /// <returns>The cycle, from its first blocked actor on. Empty if none was found.</returns>
     public async Task<IReadOnlyList<CycleStep>> FollowAsync(AwaitedCall call, CycleProbe probe)
     {
@@ -47,13 +45,7 @@ internal sealed class CycleSearch(ProcessRuntime runtime, AwaitedCalls calls)
     }
 
     private Task<IReadOnlyList<CycleStep>> AskAsync(Pid pid, string? name, RequestId? call, CycleProbe probe) =>
-        runtime
-            .Remoting!.FindCycleAsync(
-                pid,
-                (writer, id) => probe.Write(writer, id, pid.Number, name, call),
-                ProbeTimeout
-            )
-            .AsTask();
+        runtime.Remoting!.FindCycleAsync(pid, (writer, id) => probe.Write(writer, id, pid.Number, name, call)).AsTask();
 
     /// <param name="cell">The process that a call waits for.</param>
     /// <param name="isCall">Recognizes the call. Null if the caller waits for the next activation.</param>

@@ -42,7 +42,7 @@ internal sealed class LinkDialer(Remoting remoting, NodeLink link)
 
         remoting.Connecting.Add(link);
         timer ??= remoting.Loop.CreateTimer(static s => ((LinkDialer)s!).OnTimeout(), this);
-        TimeSpan timeout = remoting.Options.ConnectTimeout;
+        TimeSpan timeout = remoting.Loop.Timeouts.PeerConnection;
         target = remoting.Members.Find(Name);
         if (link.Peer is null && opened is null && !remoting.IsKeptByQuorum(Name))
         {
@@ -130,10 +130,11 @@ internal sealed class LinkDialer(Remoting remoting, NodeLink link)
     {
         if (!link.IsConnecting)
             return;
+        double seconds = remoting.Loop.Timeouts.PeerConnection.TotalSeconds;
         string why =
             link.Peer is not null ? "it is connected, but sends nothing; it is paused, or uses another database or etcd"
             : remoting.IsKeptByQuorum(Name) || opened is not null
-                ? $"no connection within {remoting.Options.ConnectTimeout.TotalSeconds} s{(LastFailure is null ? "" : $" ({LastFailure})")}"
+                ? $"no connection within {seconds} s{(LastFailure is null ? "" : $" ({LastFailure})")}"
             : remoting.Members.IsLoaded ? "no node with this name has a session"
             : "the nodes of the cluster are not known yet";
         string advice = EndpointAdvice.For(link.Peer is null && opened is not null ? target?.Endpoint : null);

@@ -224,7 +224,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
                 reply.Number == 0 ? null : new Pid(from.Name, from.Incarnation, reply.Number)
         ).SendAsync(
             (writer, id) => new WhereIsFrame(id.Index, id.Version, name).Write(writer),
-            CallOptions.Default.Timeout + Loop.StallAllowance,
+            Loop.Timeouts.ActorLookup,
             cancellationToken
         );
 
@@ -238,7 +238,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
             return await outgoing
                 .SendAsync(
                     (writer, id) => new IsAliveFrame(id.Index, id.Version, pid.Number, takesLeaving).Write(writer),
-                    CallOptions.Default.Timeout + Loop.StallAllowance,
+                    Loop.Timeouts.ActorLookup,
                     cancellationToken
                 )
                 .ConfigureAwait(false);
@@ -257,13 +257,13 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
         }
     }
 
-    public ValueTask<IReadOnlyList<CycleStep>> FindCycleAsync(Pid pid, RequestPayloadWriter write, TimeSpan timeout) =>
+    public ValueTask<IReadOnlyList<CycleStep>> FindCycleAsync(Pid pid, RequestPayloadWriter write) =>
         new RemoteRequest<IReadOnlyList<CycleStep>>(
             this,
             "The search for a cycle",
             pid,
             static (in ReplyFrame reply, NodeLink _) => CycleProbe.ReadPath(reply.Payload)
-        ).SendAsync(write, timeout + Loop.StallAllowance, CancellationToken.None);
+        ).SendAsync(write, Loop.Timeouts.CycleProbe, CancellationToken.None);
 
     public bool IsConnected(Pid pid) =>
         LinkOf(pid.Node) is { Epoch: not 0 } link && link.Incarnation == pid.Incarnation;

@@ -3,9 +3,6 @@ namespace Paxtor.Processes;
 /// <summary>The limits of the connections between processes of different nodes.</summary>
 internal sealed record RemotingOptions
 {
-    /// <summary>How long calls wait for a connection to a node before they fail.</summary>
-    public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(3);
-
     /// <summary>How long calls wait for a node that is not a member. It may have joined just now.</summary>
     public TimeSpan UnknownNodeTimeout { get; init; } = TimeSpan.FromMilliseconds(500);
 

@@ -71,7 +71,7 @@ internal interface IRemoting
     ValueTask<bool> IsAliveAsync(Pid pid, bool takesLeaving, CancellationToken cancellationToken);
 
     /// <summary>Sends a <see cref="CycleProbe"/> to the node of a process, and returns its cycle.</summary>
-    ValueTask<IReadOnlyList<CycleStep>> FindCycleAsync(Pid pid, RequestPayloadWriter write, TimeSpan timeout);
+    ValueTask<IReadOnlyList<CycleStep>> FindCycleAsync(Pid pid, RequestPayloadWriter write);
 
     /// <summary>Returns whether this node is connected to the node of a process, in the same incarnation.</summary>
     bool IsConnected(Pid pid);

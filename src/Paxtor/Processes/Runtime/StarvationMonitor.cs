@@ -25,7 +25,7 @@ internal sealed partial class StarvationMonitor(EventLoop loop, ProcessScheduler
     private TimeSpan? waited;
 
     /// <summary>The wait of a probe that means starvation. One that waits less than half of it ends that.</summary>
-    public TimeSpan Limit => (Tick * 4) + loop.StallAllowance;
+    public TimeSpan Limit => loop.Timeouts.ThreadPoolStarvation;
 
     /// <summary>Thread-safe.</summary>
     public bool IsStarved => isStarved;

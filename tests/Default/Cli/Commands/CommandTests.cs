@@ -53,11 +53,7 @@ public sealed class CommandTests
         await using ChildProcess command = ChildProcess.Start(
             "Paxtor.Cli",
             ["tokens", "show", "--quorum", absent],
-            info =>
-            {
-                ChildProcess.Hasty(info);
-                info.Environment["PAXTOR_REQUEST_TIMEOUT"] = seconds;
-            }
+            info => info.Environment["PAXTOR_REQUEST_TIMEOUT"] = seconds
         );
         (int code, _, string errors) = await command.EndAsync();
         Assert.True(code == expected, $"It exits with {code}: {errors}");

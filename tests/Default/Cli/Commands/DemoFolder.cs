@@ -11,7 +11,6 @@ internal sealed class DemoFolder : IDisposable
     public ChildProcess StartDemo(params string[] arguments) =>
         ChildProcess.Start("Paxtor.Cli", ["demo", .. arguments], info =>
         {
-            ChildProcess.Hasty(info);
             info.Environment["TMPDIR"] = folder.Path;
             info.Environment["HOME"] = folder.Path;
             info.Environment["XDG_CACHE_HOME"] = folder.Path;

@@ -248,7 +248,6 @@ public sealed partial class SecretsInErrorsTests : IDisposable
         int port = OwnPorts.Take();
         await using ChildProcess child = ChildProcess.Start("Paxtor.Cli", arguments, start =>
         {
-            ChildProcess.Hasty(start);
             start.WorkingDirectory = Directory.CreateDirectory(folder[$"{port}"]).FullName;
             start.Environment["HOME"] = start.Environment["XDG_RUNTIME_DIR"] = start.WorkingDirectory;
             start.Environment["PAXTOR_REQUEST_TIMEOUT"] = "1";

@@ -41,6 +41,9 @@ public sealed partial class AlertTests
             await Wait.UntilAsync(() => MetricSample.Parse(early.Scrape()).Any(static s => IsOfJob(s, "due_seconds")));
 
         using MetricCollector late = new("Paxtor");
+        // A scrape queues the zeros, and waits for them too briefly for a busy machine.
+        late.Scrape();
+        Paxtor.Foundation.Boundary.Metric.Flush(Wait.Limit);
         MetricSample[] first = MetricSample.Parse(late.Scrape());
         string[] counters =
         [
@@ -128,7 +131,7 @@ public sealed partial class AlertTests
             o.Quorum.Add("single");
             o.Durability = DurabilityMode.Memory;
             o.CertificateFile = o.AuthorityFile = file;
-            o.SessionTimeToLive = TestOptions.SessionTimeToLive;
+            o.Patient();
         });
         builder.Services.AddClusterSingleton<Job>("alerts", Schedule.Every(TimeSpan.FromDays(1)));
         IHost host = builder.Build();

@@ -124,8 +124,6 @@ public sealed class PostgresCommandTests(PostgreSqlServer server) : IClassFixtur
                 info.Environment["PAXTOR_ENGINE"] = "postgres";
                 info.Environment["PAXTOR_POSTGRES_CONNECTION_STRING"] = server.ConnectionString;
                 info.Environment["PAXTOR_POSTGRES_SCHEMA"] = schema;
-                if (exitCode == 69)
-                    ChildProcess.Hasty(info);
             }
         );
         (int code, string output, string errors) = await shell.EndAsync();

@@ -7,15 +7,12 @@ internal sealed class Cluster : IAsyncDisposable
     public const string Program = "Paxtor.Cli";
     private readonly TempFolder folder = new();
     private readonly string[] voters;
-    private readonly bool isHasty;
     private readonly ChildProcess?[] nodes = new ChildProcess?[Voters];
 
     /// <param name="program">The program of the nodes.</param>
     /// <param name="secretFile">The cluster's secret; null for none.</param>
-    /// <param name="isHasty">Whether a paused leader is replaced after the real election timeout.</param>
-    public Cluster(string program = Program, string? secretFile = null, bool isHasty = false)
+    public Cluster(string program = Program, string? secretFile = null)
     {
-        this.isHasty = isHasty;
         SecretFile = secretFile;
         voters = [.. OwnPorts.Take(Voters).Select(static (port, i) => $"n{i + 1}@127.0.0.1:{port}")];
         for (int i = 0; i < Voters; i++)
@@ -51,8 +48,7 @@ internal sealed class Cluster : IAsyncDisposable
                 "Warning",
                 "--until-input-closes",
                 .. SecretArguments,
-            ],
-            isHasty ? ChildProcess.Hasty : null
+            ]
         );
 
     public string DataOf(int index) => folder[$"n{index + 1}"];
@@ -75,10 +71,8 @@ internal sealed class Cluster : IAsyncDisposable
     public static async Task<(int Code, string Output, string Errors)> RunWithoutQuorumAsync(params string[] arguments)
     {
         await using ChildProcess command = ChildProcess.Start(Program, arguments, static start =>
-        {
-            ChildProcess.Hasty(start);
-            start.Environment["PAXTOR_REQUEST_TIMEOUT"] = "1";
-        });
+            start.Environment["PAXTOR_REQUEST_TIMEOUT"] = "1"
+        );
         return await command.EndAsync();
     }
 

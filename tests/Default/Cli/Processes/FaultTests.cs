@@ -98,9 +98,9 @@ public sealed class FaultTests
 
     private static async Task RunAsync(Func<Cluster, Load, Task> act)
     {
-        await using Cluster cluster = new(isHasty: true);
+        await using Cluster cluster = new();
         await using Load load = new(cluster.Quorum, workers: TestOptions.Scale(3, 4), TimeToLive, static arguments =>
-            ChildProcess.StartHasty("TestWorker", ["lock", .. arguments])
+            ChildProcess.Start("TestWorker", ["lock", .. arguments])
         );
         await load.Register.GrowsByAsync(SomeIncrements).WaitAsync(Wait.Limit);
         await act(cluster, load);

@@ -52,7 +52,7 @@ public sealed class StarvedPoolTests
     }
 
     private static ChildProcess Start(string name, string quorum, string secret) =>
-        ChildProcess.StartHasty(
+        ChildProcess.Start(
             "TestWorker",
             "starved",
             $"{name}@127.0.0.1",

@@ -99,7 +99,7 @@ public sealed class BoundaryTests : IDisposable
     public void SlowReceiver_IsWaitedFor_OnlyWithinItsShare()
     {
         SteppedClock clock = new();
-        Outlet<Task> outlet = new("test", 10, static read => read.Wait(), clock) { IsPatient = false };
+        Outlet<Task> outlet = new("test", 10, static read => read.Wait(), clock);
         int waits = 0;
         for (int i = 0; i < 100; i++)
         {

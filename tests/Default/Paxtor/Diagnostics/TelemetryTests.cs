@@ -106,6 +106,7 @@ public sealed partial class TelemetryTests
             "paxtor.transport.bytes.received",
             "paxtor.transport.send.size",
         ];
+        Paxtor.Foundation.Boundary.Metric.Flush(Wait.Limit);
         Assert.All(expected, name => Assert.Contains(name, (IDictionary<string, double>)seen));
         Assert.All(published.Values, static i =>
             Assert.False(string.IsNullOrEmpty(i.Description) || string.IsNullOrEmpty(i.Unit), i.Name)

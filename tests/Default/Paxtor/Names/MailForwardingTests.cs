@@ -77,6 +77,7 @@ public sealed class MailForwardingTests
         End(cluster, "evacuate", first);
 
         cluster.Simulation.RunFor(TimeSpan.FromSeconds(10));
+        Paxtor.Foundation.Boundary.Spans.Flush(Wait.Limit);
         Activity span = Assert.Single(ended, a => a.TraceId == request.TraceId);
         Assert.Equal(
             ("postbox.Note", "ada", true),

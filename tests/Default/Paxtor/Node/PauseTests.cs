@@ -45,8 +45,7 @@ public abstract class PauseFixture : IAsyncLifetime
                 "--Paxtor:SessionRenewal=500ms",
                 "--Paxtor:SessionMargin=2s",
                 .. settings,
-            ],
-            ChildProcess.Hasty
+            ]
         );
         started.Add(app);
         return app;

@@ -81,7 +81,6 @@ public sealed class WithoutShellTests : IDisposable
     {
         await using ChildProcess command = ChildProcess.Start(program, arguments, info =>
         {
-            ChildProcess.Hasty(info);
             info.Environment["PATH"] = info.Environment["HOME"] = info.Environment["PAXTOR_POOLS"] = home.Path;
             info.Environment["PARALLEL_SHELL"] = "sh";
             info.Environment.Remove("SHELL");

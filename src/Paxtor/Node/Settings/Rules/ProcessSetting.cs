@@ -43,7 +43,7 @@ internal static class ProcessSetting
     {
         try
         {
-            return new ProcessDeclarations(options.Processes, options.StallAllowance);
+            return new ProcessDeclarations(options.Processes);
         }
         catch (ContractException e)
         {

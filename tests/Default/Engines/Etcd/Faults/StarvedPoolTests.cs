@@ -11,14 +11,7 @@ public sealed class StarvedPoolTests
     {
         using EtcdCluster etcd = new(1);
         string url = etcd.Members[0].ClientUrl;
-        await using ChildProcess node = ChildProcess.StartHasty(
-            "TestWorker",
-            "starved",
-            "a@127.0.0.1",
-            url,
-            "none",
-            "12"
-        );
+        await using ChildProcess node = ChildProcess.Start("TestWorker", "starved", "a@127.0.0.1", url, "none", "12");
         Assert.StartsWith("ACQUIRED ", await node.LineAsync(), StringComparison.Ordinal);
         Assert.StartsWith("KEPT ", await node.LineAsync(), StringComparison.Ordinal);
     }
@@ -37,22 +30,8 @@ public sealed class StarvedPoolTests
     {
         using EtcdCluster etcd = new(1);
         string url = etcd.Members[0].ClientUrl;
-        await using ChildProcess first = ChildProcess.StartHasty(
-            "TestWorker",
-            "starved",
-            "a@127.0.0.1",
-            url,
-            "none",
-            "20"
-        );
-        await using ChildProcess second = ChildProcess.StartHasty(
-            "TestWorker",
-            "starved",
-            "b@127.0.0.1",
-            url,
-            "none",
-            "20"
-        );
+        await using ChildProcess first = ChildProcess.Start("TestWorker", "starved", "a@127.0.0.1", url, "none", "20");
+        await using ChildProcess second = ChildProcess.Start("TestWorker", "starved", "b@127.0.0.1", url, "none", "20");
         foreach (ChildProcess node in new[] { first, second })
         {
             Assert.StartsWith("ACQUIRED ", await node.LineAsync(), StringComparison.Ordinal);
@@ -82,7 +61,7 @@ public sealed class StarvedPoolTests
             "--bcrypt-cost=4"
         );
         await etcd.AddLimitedUserAsync($"--cacert={authority}", $"--cert={certificate}", $"--key={key}");
-        await using ChildProcess node = ChildProcess.StartHasty(
+        await using ChildProcess node = ChildProcess.Start(
             "TestWorker",
             "starved",
             "a@127.0.0.1",

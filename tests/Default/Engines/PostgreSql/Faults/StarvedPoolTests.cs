@@ -18,7 +18,7 @@ public sealed class StarvedPoolTests(PostgreSqlServer server) : IClassFixture<Po
     public async Task PoolsBlocked_LocksAreKeptAndHandedOver_AlsoAfterARestartOfTheServer(string host)
     {
         string database = $"Host={host};Port={server.Port};Username=postgres";
-        await using ChildProcess first = ChildProcess.StartHasty(
+        await using ChildProcess first = ChildProcess.Start(
             "TestWorker",
             "starved",
             $"a@{host}",
@@ -26,7 +26,7 @@ public sealed class StarvedPoolTests(PostgreSqlServer server) : IClassFixture<Po
             "none",
             "20"
         );
-        await using ChildProcess second = ChildProcess.StartHasty(
+        await using ChildProcess second = ChildProcess.Start(
             "TestWorker",
             "starved",
             $"b@{host}",

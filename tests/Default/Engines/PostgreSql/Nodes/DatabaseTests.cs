@@ -91,17 +91,13 @@ public sealed class DatabaseTests(PostgreSqlServer server) : IClassFixture<Postg
         Assert.All(load.Kept, static held => Assert.True(held.IsHeld));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task WriterThatStalls_IsReported_OnlyBeyondTheStallAllowance(bool hasAllowance)
+    [Fact]
+    public async Task WriterThatStalls_IsReported_AndWaitedFor()
     {
         string database = await server.CreateDatabaseAsync();
         string address = EngineServer.At(server.Port, database);
         await using EngineNodes nodes = new();
-        PaxtorNode node = await nodes.StartAsync("a", address, o =>
-            o.StallAllowance = hasAllowance ? Wait.Limit : TimeSpan.Zero
-        );
+        PaxtorNode node = await nodes.StartAsync("a", address, Deadlines.Hasty);
         await node.PairAsync("k");
         Task<long> pair;
         await using (NpgsqlConnection writer = new($"{address};Pooling=false"))
@@ -122,12 +118,10 @@ public sealed class DatabaseTests(PostgreSqlServer server) : IClassFixture<Postg
             await Wait.UntilAsync(async () =>
                 await server.ExecuteAsync(latest) is DateTime at && waits.Add(at) && waits.Count == 3
             );
-            if (!hasAllowance)
-                await nodes.LogOf(node).UntilAsync("is blocked");
+            await nodes.LogOf(node).UntilAsync("is blocked");
         }
 
         await pair;
-        Assert.Equal(!hasAllowance, nodes.LogOf(node).Has("is blocked"));
     }
 
     [Fact]

@@ -12,9 +12,7 @@ internal static class CommandSurface
         [
             .. All().SelectMany(c => Describe(c.Name, c.Command)),
             .. typeof(ExitCodes).GetFields().Select(f => $"exit-code {f.Name} {f.GetValue(null)}"),
-            .. Code.Literals(Code.Types, "PAXTOR_[A-Z0-9_]+")
-                .Except([TestOptions.StallVariable])
-                .Select(name => $"variable {name}"),
+            .. Code.Literals(Code.Types, "PAXTOR_[A-Z0-9_]+").Select(name => $"variable {name}"),
         ];
 
     /// <summary>Returns each command under each of its names, except those by which the demo starts itself.</summary>

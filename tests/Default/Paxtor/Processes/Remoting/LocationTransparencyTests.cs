@@ -194,6 +194,7 @@ public sealed class LocationTransparencyTests(LocationTransparencyTests.Cluster 
         request.Stop();
         Assert.Equal(Mirror.Clean, await mirror.SeeAsync());
         Assert.Equal([expected], board.Lines);
+        Paxtor.Foundation.Boundary.Spans.Flush(Wait.Limit);
         Assert.Equal(
             [
                 "See Server Unset",

@@ -1,5 +1,5 @@
 using Paxtor.Coordination;
-using Paxtor.Node;
+using Paxtor.Quorum.Client;
 using Paxtor.Raft;
 using Paxtor.State;
 using Paxtor.Testing;
@@ -8,8 +8,8 @@ using Paxtor.Tests.Processes;
 
 namespace Paxtor.Tests.Node;
 
-/// <summary>Runs each stall in virtual time, with and without <see cref="PaxtorOptions.StallAllowance"/>.</summary>
-public sealed class StallAllowanceTests
+/// <summary>Runs each stall in virtual time, with the default request timeout and with a long one.</summary>
+public sealed class NodeTimeoutsTests
 {
     private static readonly TimeSpan Stall = TimeSpan.FromSeconds(4);
 
@@ -26,26 +26,24 @@ public sealed class StallAllowanceTests
 
     private List<SimulatedNode> Followers => [.. cluster.Nodes.Where(n => n.Votes && n != Leader)];
 
-    [Fact]
-    public async Task RealNode_HasItWithoutAsking()
-    {
-        PaxtorOptions options = new() { Quorum = { PaxtorOptions.SingleQuorum }, Durability = DurabilityMode.Memory };
-        await using PaxtorNode node = await PaxtorNode.StartAsync(options);
-        Assert.Equal(TimeSpan.FromSeconds(1.75) + TestOptions.StallAllowance, node.LockService!.QuorumTimeout);
-    }
-
     [Theory]
-    [InlineData(true, 5_000, 15_000)]
-    [InlineData(true, 20_000, 20_000)]
-    [InlineData(true, Timeout.Infinite, Timeout.Infinite)]
-    [InlineData(false, 5_000, 5_000)]
-    public void CallTimeout_IsAtLeastAsLong(bool isPatient, int setMilliseconds, int usedMilliseconds)
+    [InlineData(1.8, 10, 1.75)]
+    [InlineData(0.5, 2, 1.75)]
+    [InlineData(60, 10, 1.75)]
+    [InlineData(1.8, 3600, 1.75)]
+    [InlineData(5, 60, 4.95)]
+    [InlineData(30, 60, 18.25)]
+    public async Task Timeouts_GrowWithTheRequestTimeout_AsFarAsTheSessionAllows(double request, int ttl, double quorum)
     {
-        PaxtorOptions options = new() { Quorum = { PaxtorOptions.SingleQuorum }, Durability = DurabilityMode.Memory };
-        if (!isPatient)
-            Deadlines.Hasty(options);
-        options.Processes.CallTimeout = TimeSpan.FromMilliseconds(setMilliseconds);
-        Assert.Equal(usedMilliseconds, NodeSettings.Read(options).Declarations.CallOptions.Timeout.TotalMilliseconds);
+        PaxtorOptions options = new()
+        {
+            Quorum = { PaxtorOptions.SingleQuorum },
+            Durability = DurabilityMode.Memory,
+            RequestTimeout = TimeSpan.FromSeconds(request),
+            SessionTimeToLive = TimeSpan.FromSeconds(ttl),
+        };
+        await using PaxtorNode node = await PaxtorNode.StartAsync(options);
+        Assert.Equal(quorum, node.LockService!.QuorumTimeout.TotalSeconds, precision: 3);
     }
 
     [Theory]
@@ -138,36 +136,21 @@ public sealed class StallAllowanceTests
     }
 
     [Theory]
-    [InlineData(false, "leader")]
-    [InlineData(true, "leader")]
-    [InlineData(false, "followers")]
-    [InlineData(true, "followers")]
-    [InlineData(false, "disk")]
-    [InlineData(true, "disk")]
-    public void Leader_KeepsItsTerm(bool isPatient, string stalled)
+    [InlineData(10)]
+    [InlineData(12)]
+    [InlineData(20)]
+    [InlineData(60)]
+    public void LongRequestTimeout_KeepsLocks_WhenTheLeaderHangs(int ttlSeconds)
     {
-        Start(isPatient);
-        // Until the cluster counts as calm, and has its shortest election timeout.
-        cluster.Simulation.RunFor(TimeSpan.FromSeconds(40));
-        ulong term = Leader!.Voter!.Raft!.Term;
-        if (stalled == "leader")
-            Leader.Pause(Stall);
-        else if (stalled == "followers")
-            Followers.ForEach(static n => n.Pause(Stall));
-        else
-            Leader.Disk!.Faults.SyncDelay = Stall;
-        _ = Client.Run(() => Client.Locks.AcquireAsync("k"));
-        cluster.Simulation.RunFor(Stall * 2);
-        Assert.Equal(isPatient, Leader.Voter.Raft.Term == term);
-    }
-
-    [Fact]
-    public void HungLeader_IsReplacedAfterTheAllowance()
-    {
-        Start(isPatient: true);
-        SimulatedNode hung = Leader!;
-        hung.Pause(TimeSpan.FromHours(1));
-        Assert.InRange(Until(() => Leader != hung), Stall, TestOptions.StallAllowance + TimeSpan.FromSeconds(2));
+        TimeSpan timeToLive = TimeSpan.FromSeconds(ttlSeconds);
+        Start(isPatient: true, timeToLive);
+        LockHandle held = null!;
+        Assert.Null(Run(Client, async () => held = await Client.Locks.AcquireAsync("k")));
+        // The worst moment is just before the first renewal.
+        cluster.Simulation.RunFor((timeToLive / 3) - cluster.Simulation.Now);
+        Leader!.Pause(TimeSpan.FromHours(1));
+        cluster.Simulation.RunFor(timeToLive * 2);
+        Assert.True(held.IsHeld);
     }
 
     [Fact]
@@ -188,14 +171,15 @@ public sealed class StallAllowanceTests
         }
     }
 
-    private TimeSpan Start(bool isPatient)
+    private TimeSpan Start(bool isPatient, TimeSpan? timeToLive = null)
     {
         SimulatedClusterOptions options = new()
         {
-            SessionTimeToLive = TestOptions.SessionTimeToLive,
+            SessionTimeToLive = timeToLive ?? TestOptions.SessionTimeToLive,
             Processes = new ProcessOptions().Add<Counter>(),
         };
-        cluster = new(new Simulation(1), options) { StallAllowance = isPatient ? TestOptions.StallAllowance : default };
+        QuorumStoreOptions store = isPatient ? new() { RequestTimeout = TestOptions.RequestTimeout } : new();
+        cluster = new(new Simulation(1), options) { StoreOptions = store };
         cluster.Start();
         return Until(() => cluster.Nodes.All(n => n.NameService!.Members.All.Count == cluster.Nodes.Count));
     }
