@@ -1,24 +1,32 @@
 namespace Paxtor.Foundation.Time;
 
 /// <summary>
-/// How long a node waits for the store and for other nodes, where that has no setting of its own. All derive from the
-/// request timeout and the session. None affects safety, which rests on the lease alone.
+/// How long a node waits for the store and for other nodes. These timeouts have no settings, and derive from those
+/// that do. None affects safety, which rests on the lease alone.
 /// </summary>
+/// <remarks>The defaults just below 2 s keep the promise that a lost quorum is reported within that time.</remarks>
 internal sealed class NodeTimeouts
 {
-    /// <summary>Short enough that the loss of the quorum is reported within 2 s.</summary>
     public static readonly TimeSpan DefaultRequestTimeout = TimeSpan.FromMilliseconds(1_800);
 
     /// <summary>The stall that the default session survives, rounded up from 5.7 s.</summary>
     private static readonly TimeSpan DefaultSurvivedStall = TimeSpan.FromSeconds(6);
 
+    private static readonly TimeSpan DefaultCallTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan DefaultStopTimeout = TimeSpan.FromSeconds(5);
+
     private readonly TimeSpan extension;
+    private readonly TimeSpan shutdownExtension;
 
-    private NodeTimeouts(TimeSpan extension) => this.extension = extension;
+    private NodeTimeouts(TimeSpan extension, TimeSpan shutdownExtension)
+    {
+        this.extension = extension;
+        this.shutdownExtension = shutdownExtension;
+    }
 
-    public static NodeTimeouts Default { get; } = new(TimeSpan.Zero);
+    public static NodeTimeouts Default { get; } = new(TimeSpan.Zero, TimeSpan.Zero);
 
-    /// <summary>Until a lock request or an activation that does not wait for a quorum reports its absence.</summary>
+    /// <summary>Until an activation, or a lock request that must not wait, reports that there is no quorum.</summary>
     public TimeSpan QuorumReply => Extended(1_750);
 
     /// <summary>Until a starting node warns that it has no quorum. Longer than the first election takes.</summary>
@@ -33,19 +41,22 @@ internal sealed class NodeTimeouts
     /// <summary>How long a save is retried while its outcome is unknown.</summary>
     public TimeSpan SaveWithUnknownOutcome => Extended(10_000);
 
-    /// <summary>Until calls fail that wait for a connection to another node.</summary>
+    /// <summary>How long calls wait for a connection to another node.</summary>
     public TimeSpan PeerConnection => Extended(3_000);
 
-    /// <summary>For another node's part in moving or balancing actors, which then continues without it.</summary>
+    /// <summary>For another node's actor count, or the next message that it forwards to a moved actor.</summary>
     public TimeSpan PeerReply => Extended(2_000);
 
-    /// <summary>For finding an actor, or asking whether it runs. By default, as long as a call waits.</summary>
+    /// <summary>How long an exiting actor or topic waits for other nodes, before it exits without them.</summary>
+    public TimeSpan Handover => TimeSpan.FromSeconds(2) + shutdownExtension;
+
+    /// <summary>For finding an actor, or asking whether it runs.</summary>
     public TimeSpan ActorLookup => Extended(5_000);
 
     /// <summary>For another node's part in the search for a cycle of calls.</summary>
     public TimeSpan CycleProbe => Extended(1_000);
 
-    /// <summary>For other nodes during a readiness check, to which Kubernetes gives a second by default.</summary>
+    /// <summary>For other nodes during a readiness check. The default fits Kubernetes' probe of 1 s.</summary>
     public TimeSpan ReadinessProbe => Extended(700);
 
     /// <summary>How long work may wait for the thread pool before that counts as starved.</summary>
@@ -57,7 +68,7 @@ internal sealed class NodeTimeouts
     /// <summary>Until a silent PostgreSQL server no longer counts as a quorum. It is polled every second.</summary>
     public TimeSpan PostgreSqlSilence => Extended(1_950);
 
-    /// <summary>Until etcd's quorum counts as lost. Below 2 s, since the check may run one tick late.</summary>
+    /// <summary>Until etcd's quorum counts as lost. The check may run one tick late.</summary>
     public TimeSpan EtcdSilence => Extended(1_600);
 
     /// <summary>Until a probe of an etcd member is abandoned, along with the connections to that member.</summary>
@@ -72,20 +83,36 @@ internal sealed class NodeTimeouts
     /// <summary>How long the etcd member that handles a first login may be silent while another responds.</summary>
     public TimeSpan EtcdLoginSilence => Extended(3_000);
 
-    /// <summary>Extends each timeout by as much as the request timeout, if the session allows that.</summary>
+    /// <summary>Extends the timeouts by as much as all of these limits exceed their defaults.</summary>
     /// <param name="requestTimeout">The timeout of one store request.</param>
+    /// <param name="callTimeout">The default timeout of actor calls, which may be infinite.</param>
     /// <param name="survivedStall">How long the session survives without a successful renewal.</param>
-    public static NodeTimeouts Derive(TimeSpan requestTimeout, TimeSpan survivedStall)
+    /// <param name="stopTimeout">The limit of a graceful shutdown. It affects only <see cref="Handover"/>.</param>
+    public static NodeTimeouts Derive(
+        TimeSpan requestTimeout,
+        TimeSpan callTimeout,
+        TimeSpan survivedStall,
+        TimeSpan stopTimeout
+    )
     {
-        TimeSpan wanted = requestTimeout - DefaultRequestTimeout;
+        TimeSpan extension = requestTimeout - DefaultRequestTimeout;
+
+        // A call that timed out while it still waited for a connection would not learn that it is safe to retry.
+        if (callTimeout != Timeout.InfiniteTimeSpan)
+            extension = Limit(extension, callTimeout - DefaultCallTimeout);
 
         // A node must leave a hung server in time to renew its session at another. With a request timeout of 30 s and
         // the default session, it would otherwise wait for that server until it had lost all its locks.
-        TimeSpan affordable = (survivedStall - DefaultSurvivedStall) / 2;
+        extension = Limit(extension, (survivedStall - DefaultSurvivedStall) / 2);
 
-        TimeSpan extension = wanted < affordable ? wanted : affordable;
-        return extension > TimeSpan.Zero ? new NodeTimeouts(extension) : Default;
+        // A hung peer must leave the shutdown enough time to release the node's locks.
+        TimeSpan shutdownExtension = Limit(extension, (stopTimeout - DefaultStopTimeout) / 3);
+        return new NodeTimeouts(extension, shutdownExtension);
     }
+
+    /// <summary>Returns the smaller time, or zero if that is negative: no timeout falls below its default.</summary>
+    private static TimeSpan Limit(TimeSpan wanted, TimeSpan room) =>
+        TimeSpan.FromTicks(Math.Max(0, Math.Min(wanted.Ticks, room.Ticks)));
 
     private TimeSpan Extended(int milliseconds) => TimeSpan.FromMilliseconds(milliseconds) + extension;
 }

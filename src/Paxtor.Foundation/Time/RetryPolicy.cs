@@ -39,7 +39,7 @@ internal readonly record struct RetryPolicy(Backoff Backoff, int? MaxRetries = n
         Random? jitter
     )
     {
-        // Even at the limit, or a deployment would give up the work that it interrupts.
+        // Retry even at the limit; otherwise a deployment would abandon the work that it interrupts.
         if (outcome == AttemptOutcome.ShutDown)
             return now;
         if (IsExhaustedBy(attempts.Count))

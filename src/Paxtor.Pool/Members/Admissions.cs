@@ -87,7 +87,7 @@ internal sealed class Admissions(PoolNode master, PoolOptions options, MasterLif
                 return true;
         }
 
-        // By the list that was announced: a master that can announce nothing must end no worker.
+        // Use the published member list, so that a master that cannot publish terminates no worker.
         return master.Members.Any(m => m.Node == node && m.Incarnation == incarnation);
     }
 

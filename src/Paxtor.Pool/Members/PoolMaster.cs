@@ -222,9 +222,7 @@ internal sealed partial class PoolMaster
 
     // Failover.
 
-    /// <summary>
-    /// Returns when the pool can go on without this master, or when that takes longer. The result says why it does.
-    /// </summary>
+    /// <summary>Waits for the standbys to start, and returns the failures that delay them.</summary>
     public Task<IReadOnlyList<PoolStartFailure>> WhenGuardedAsync(CancellationToken cancellationToken) =>
         standbys.WhenStartedAsync(cancellationToken);
 
@@ -315,7 +313,7 @@ internal sealed partial class PoolMaster
         {
             WorkerLocation location = new(host, worker, WorkerLocation.IsThisMachine(host.Name));
             RestartWhenLost(location, record.Members.FirstOrDefault(m => m.Node == worker)?.Incarnation ?? Missing);
-            // Also of those that the master before has removed, and whose ends this node does not know.
+            // Also watch workers that the previous master removed, whose exit is not yet confirmed.
             foreach (PoolMemberInfo member in record.Members.Concat(Node.Ends.Awaited).Where(m => m.Node == worker))
                 _ = exits.WatchAgainAsync(location, member);
         }

@@ -3,7 +3,8 @@ using Paxtor.Pool.Workers;
 
 namespace Paxtor.Pool.Members;
 
-/// <summary>Starts a worker or standby and waits until it has joined, once at a time per name. Thread-safe.</summary>
+/// <summary>Starts a worker or standby and waits until it has joined. Thread-safe.</summary>
+/// <remarks>Concurrent starts of one name share a task.</remarks>
 internal sealed partial class WorkerLauncher(
     PoolNode master,
     PoolOptions options,

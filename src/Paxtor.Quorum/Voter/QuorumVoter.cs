@@ -557,9 +557,13 @@ internal sealed class QuorumVoter : INetworkHandler
         departure ??= new Departure(clock, connections, outbox, responder);
         departure.Add(done, options.ElectionTimeout);
         PeerConnection? successor = driver?.Raft.Role == RaftRole.Leader ? driver.Successor(beyond: 0) : null;
-        bool handsOver = successor is not null && driver!.HandOver(successor.VoterId, router);
-        if (handsOver)
-            VoterLogMessages.Leaving(logger, successor!.Name);
+        if (successor is not null)
+        {
+            bool hasBegun = driver!.HandOver(successor.VoterId, router);
+            if (hasBegun)
+                VoterLogMessages.Leaving(logger, successor.Name);
+        }
+
         wake.Post();
     }
 
@@ -621,8 +625,8 @@ internal sealed class QuorumVoter : INetworkHandler
     }
 
     /// <summary>
-    /// Stops to take part, because the cluster has removed this member. The node goes on as a client. At its next start
-    /// the directory is like a new one.
+    /// Stops participating, because the cluster has removed this member. The node continues as a client, and its next
+    /// start treats the directory as empty.
     /// </summary>
     private void Retire()
     {

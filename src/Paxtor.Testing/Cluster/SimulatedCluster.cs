@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Time;
 using Paxtor.Quorum;
 using Paxtor.Quorum.Backup;
 using Paxtor.Quorum.Client;
@@ -95,6 +96,8 @@ public sealed class SimulatedCluster
             EntryBytesMax = 128 << 10,
             BackgroundStepBytes = 64 << 10,
         };
+
+    internal NodeTimeouts Timeouts { get; init; } = NodeTimeouts.Default;
 
     internal QuorumStoreOptions StoreOptions { get; init; } = new();
 

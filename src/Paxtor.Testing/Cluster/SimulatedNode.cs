@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
-using Paxtor.Foundation.Time;
 using Paxtor.Locks;
 using Paxtor.Loop;
 using Paxtor.Names;
@@ -151,7 +150,7 @@ public sealed class SimulatedNode
             return;
         SimulatedLoop loop = cluster.Simulation.CreateLoop(Name);
         loop.OnFatal = OnFatal;
-        loop.Timeouts = NodeTimeouts.Derive(cluster.StoreOptions.RequestTimeout, CreateSessionOptions().SurvivedStall);
+        loop.Timeouts = cluster.Timeouts;
         Loop = loop;
         context = new SimulatedUserContext(loop);
         Incarnation = (cluster.Simulation.NowTicks << 8) + Starts;
@@ -340,7 +339,13 @@ public sealed class SimulatedNode
             null
         );
         Store = cluster.DecorateStore(this, QuorumStore);
-        SessionOptions session = CreateSessionOptions();
+        SessionOptions session = new()
+        {
+            TimeToLive = cluster.Options.SessionTimeToLive,
+            Margin = cluster.Options.SessionMargin,
+            CrashDelay = CrashDelay,
+            Grace = SessionGrace,
+        };
         services = new NodeServices(
             new NodeServicesOptions
             {
@@ -371,15 +376,6 @@ public sealed class SimulatedNode
         Voter?.Start();
         services.Start($"sim:{Name}");
     }
-
-    private SessionOptions CreateSessionOptions() =>
-        new()
-        {
-            TimeToLive = cluster.Options.SessionTimeToLive,
-            Margin = cluster.Options.SessionMargin,
-            CrashDelay = CrashDelay,
-            Grace = SessionGrace,
-        };
 
     private ILogWorker StartWorker(ILogWorkerEvents events) =>
         Worker = new SimulatedLogWorker(Loop!, Storage!, Disk!, events);

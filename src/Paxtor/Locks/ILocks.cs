@@ -105,7 +105,7 @@ public interface ILocks
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <returns>The handle, or null when another owner held the lock during the call, or was next in line.</returns>
     /// <exception cref="QuorumUnavailableException">
-    /// There is no quorum. Thrown within 2 s, or after the timeout if that is longer. The lock is not acquired.
+    /// There is no quorum. Thrown within 2 s by default, or after a longer timeout. The lock is not acquired.
     /// </exception>
     /// <exception cref="ArgumentOutOfRangeException">The timeout is negative and not infinite.</exception>
     /// <exception cref="OperationCanceledException">The wait was cancelled.</exception>

@@ -141,7 +141,12 @@ internal sealed partial class NodeRuntime
             ?? BootTimeProvider.Instance;
         Loop = new SerialLoop(time, RandomNumberGenerator.GetInt32(int.MaxValue), Failure.Report)
         {
-            Timeouts = NodeTimeouts.Derive(settings.RequestTimeout, settings.Session.SurvivedStall),
+            Timeouts = NodeTimeouts.Derive(
+                settings.RequestTimeout,
+                settings.Declarations.CallOptions.Timeout,
+                settings.Session.SurvivedStall,
+                settings.Options.StopTimeout
+            ),
         };
         Shutdown.Add(StopPhase.Close, Loop.Dispose);
         if (settings.Options.OnFatal is null)

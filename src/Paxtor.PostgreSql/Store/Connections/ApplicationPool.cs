@@ -57,8 +57,8 @@ internal sealed partial class ApplicationPool(ApplicationLogin login, ILogger lo
         try
         {
             own = openOwn();
-            bool hasRole = SucceedsWithin(roleQuery, RoleTimeout);
-            if (hasRole && roleQuery.Result is string name)
+            bool hasAnswered = SucceedsWithin(roleQuery, RoleTimeout);
+            if (hasAnswered && roleQuery.Result is string name)
                 own.Run(own.ConnectionTimeout, $"SET ROLE {name}");
             return own;
         }

@@ -55,9 +55,10 @@ internal sealed class GrantRequest(EventLoop loop, LeaseId lease, int seconds, b
     {
         batch.Add(StepKind.Grant, arg: ProbeLease);
         int revokeProbe = batch.Add(StepKind.Revoke, arg: ProbeLease);
-        int ifProbeWasRefused = batch.Add(StepKind.SameAs, arg: revokeProbe + 1);
+        // SQL numbers the steps from 1.
+        int jumpIfProbeWasGranted = batch.Add(StepKind.SameAs, arg: revokeProbe + 1);
         int skipGrant = batch.Add(StepKind.End);
-        batch.JumpHere(ifProbeWasRefused);
+        batch.JumpHere(jumpIfProbeWasGranted);
         AddGrant(batch);
         batch.JumpHere(skipGrant);
     }

@@ -28,8 +28,9 @@ internal sealed partial class LeaseClient(
         Check(StoreRequestValidator.Validate(lease, timeToLive));
         OwnLease = lease;
         int seconds = (int)Math.Ceiling(timeToLive.TotalSeconds);
-        // A restored database may have forgotten how long former owners can keep running. The default TTL is evidence
-        // of that, and so is a former owner's. A new or debugged node's long TTL would only prolong the outage.
+        // A restored database may have forgotten how long former owners can keep running. So a refused grant extends
+        // the recovery pause to its TTL, if that is plausible: the default, or a former owner's. A new or debugged
+        // node's long TTL would only prolong the outage.
         int longestCredible = hadLease ? ObservedLeases.LongestUsualSeconds : DefaultLeaseSeconds;
         GrantRequest request = new(loop, lease, seconds, mayExtendPause: seconds <= longestCredible);
         batches.Add(request);

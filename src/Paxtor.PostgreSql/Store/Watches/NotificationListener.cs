@@ -144,7 +144,7 @@ internal sealed partial class NotificationListener(
         while (true)
         {
             bool isVacuumRequested = await ListenAsync(connection, stop).ConfigureAwait(false);
-            // Either statement also detects a dead connection, which listening alone never would.
+            // Reading the id detects a dead connection, which listening alone never would.
             if (isVacuumRequested)
                 await VacuumAsync(connection, stop).ConfigureAwait(false);
             else

@@ -93,11 +93,11 @@ internal sealed class VoterPeers(
         if (from.Access.Role != AccessRole.Operator)
             return;
 
-        // Also to voters that this node does not know: an empty directory offers itself to them, and a member that was
-        // away while all others were replaced hears it from them.
         VoterStatusFrame frame = VoterStatusFrame.Read(message);
         formation.OnStatus(frame);
         guard.OnStatus(from.Name, frame);
+        // Introduce this node to unknown voters too: an empty directory offers itself to them, and a member that was
+        // away while all others were replaced learns that from them.
         formation.Introduce(from);
 
         if (from.VoterId == 0)
@@ -179,7 +179,7 @@ internal sealed class VoterPeers(
     }
 
     /// <summary>
-    /// Tells a peer that it is no longer a member. It would ask for votes in vain, and take up no place again.
+    /// Tells a peer that it is no longer a member. Otherwise it would keep campaigning, and never rejoin.
     /// </summary>
     private void TellIfRemoved(PeerConnection connection, RaftNode raft)
     {

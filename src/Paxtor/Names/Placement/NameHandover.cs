@@ -32,7 +32,7 @@ internal sealed class NameHandover(NameService service)
         // One limit covers all nodes that are asked. Unless it is awaited, the actor starts after its claim has moved.
         TimeSpan limit = isAwaited
             ? NameResolver.ReplyTimeoutOf(name.Request.StartTimeout)
-            : service.Loop.Timeouts.PeerReply;
+            : service.Loop.Timeouts.Handover;
         // Giving up costs a save, which would only add to the queue in which a mass of moves waits.
         if (name.Request.Handover is not null)
             limit += TimeSpan.FromMilliseconds(asking);

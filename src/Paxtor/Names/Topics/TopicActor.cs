@@ -191,7 +191,7 @@ internal sealed class TopicActor(ProcessContext context)
             .. offering.DistinctBy(static s => s.OffersOn).Select(static s => s.WithdrawAsync()),
             .. offering.Select(static s => s.Delivery),
         ];
-        TimeSpan limit = Name.Host.Loop.Timeouts.PeerReply;
+        TimeSpan limit = Name.Host.Loop.Timeouts.Handover;
         if (replies is not [])
             await Task.WhenAny(Task.WhenAll(replies), Task.Delay(limit, cell.Time, Name.Lost)).ConfigureAwait(true);
         foreach (TopicSubscriber subscriber in subscribers.Values)

@@ -132,7 +132,7 @@ internal sealed class TopicInbox<T>(TopicFeeds<T> feeds, ProcessCell actor, Lock
     private async Task WaitForHandlerAsync(CancellationToken withdrawn)
     {
         // Half of the time for which an exiting topic waits for this node.
-        TimeSpan patience = feeds.Service.Loop.Timeouts.PeerReply / 2;
+        TimeSpan patience = feeds.Service.Loop.Timeouts.Handover / 2;
         while (Progress.IsUnfinished && !posted.IsCompleted)
         {
             await Task.WhenAny(posted, Task.Delay(patience, Actor.Time, CancellationToken.None)).ConfigureAwait(true);

@@ -352,9 +352,12 @@ public sealed class PaxtorOptions
     /// within 2 s.
     /// </summary>
     /// <remarks>
-    /// On a slow or overloaded machine, raise both this and <see cref="SessionTimeToLive"/>. The node's other waits for
-    /// the store, for other nodes and for the thread pool then grow by as much as this timeout, but by no more than
-    /// about a third of what the TTL has grown. In return, it takes that much longer to notice a hung server or node.
+    /// <para>On a slow or overloaded machine, raise this, <see cref="ProcessOptions.CallTimeout"/> and
+    /// <see cref="SessionTimeToLive"/> together. Most waits without a setting then grow too, such as the 2 s in which
+    /// lock requests and saves report a missing quorum, and the 3 s for connecting to a node. In return, a hung server,
+    /// a hung node or a starved thread pool is noticed that much later.</para>
+    /// <para>They grow by the smallest of: this timeout minus 1.8 s, the call timeout minus 5 s, and half of (TTL -
+    /// margin - renewal interval - 6 s). Handovers of actors also need a longer <see cref="StopTimeout"/>.</para>
     /// </remarks>
     public TimeSpan RequestTimeout { get; set; } = NodeTimeouts.DefaultRequestTimeout;
 

@@ -35,6 +35,8 @@ internal static class SettingsValidator
 
         // Secret, SecretFile, and the files with certificates.
         NodeCredentials credentials = new(new SecuritySetting(options), options.CredentialInterval);
+
+        // Listen, Advertise and the voters' endpoints: their syntax, and whether the credential allows them.
         CredentialCheck.Run(credentials.Now, options, member);
         PauseSetting pauses = PauseSetting.Read(options, member.IsSingle, credentials.Now.Access.Role);
 

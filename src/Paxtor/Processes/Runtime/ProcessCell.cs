@@ -128,9 +128,13 @@ internal sealed class ProcessCell : ProcessContext, IThreadPoolWorkItem, IMailbo
         ProcessMessage? seen = mailbox.Newest;
         // A message to an idle or closed mailbox does not wait, so it is not measured.
         int depth = seen?.Depth ?? -1;
-        bool hasRoom = depth < 0 || runtime.Budget.TryAdd(this, message, depth, isSent);
-        if (!hasRoom)
-            return PostResult.Full;
+        if (depth >= 0)
+        {
+            bool isReserved = runtime.Budget.TryAdd(this, message, depth, isSent);
+            if (!isReserved)
+                return PostResult.Full;
+        }
+
         PostResult result = Push(message, seen);
         if (result == PostResult.Accepted)
             return result;

@@ -158,6 +158,7 @@ internal sealed class ProcessEnding(ProcessCell cell, ProcessExtras parts)
         {
             List<ContinuationMessage> continuations = [];
             ProcessMessage? others = UnservedMessages.Take(cell.TakeUnserved(), continuations);
+            // No turn will handle these, so they no longer count as waiting.
             cell.Inherit(others, 0);
             ended = host.BeginEnd(continuations, out open);
         }

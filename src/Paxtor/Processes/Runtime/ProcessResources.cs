@@ -135,8 +135,11 @@ internal sealed class ProcessResources(ProcessCell cell)
     /// <summary>In the last turn.</summary>
     public void DisposeTimers()
     {
-        // A copy, because each timer removes itself.
-        foreach (ProcessTimer timer in Timers.ToArray())
+        // A copy, because each timer removes itself, and the application may dispose one on another thread.
+        ProcessTimer[] all;
+        lock (cell)
+            all = [.. Timers];
+        foreach (ProcessTimer timer in all)
             timer.Dispose();
     }
 

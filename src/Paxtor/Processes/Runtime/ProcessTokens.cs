@@ -4,8 +4,7 @@ namespace Paxtor.Processes;
 
 /// <summary>
 /// The cancellation tokens that a process gives to the application, each created on first use. Guarded by the cell's
-/// lock, unless a member says otherwise. It is a mutable struct so that a call follows no further reference: never copy
-/// it.
+/// lock, unless a member says otherwise. A mutable struct, to avoid an indirection per call: never copy it.
 /// </summary>
 internal struct ProcessTokens
 {

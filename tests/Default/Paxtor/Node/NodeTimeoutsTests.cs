@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Time;
 using Paxtor.Quorum.Client;
 using Paxtor.Raft;
 using Paxtor.State;
@@ -27,23 +28,36 @@ public sealed class NodeTimeoutsTests
     private List<SimulatedNode> Followers => [.. cluster.Nodes.Where(n => n.Votes && n != Leader)];
 
     [Theory]
-    [InlineData(1.8, 10, 1.75)]
-    [InlineData(0.5, 2, 1.75)]
-    [InlineData(60, 10, 1.75)]
-    [InlineData(1.8, 3600, 1.75)]
-    [InlineData(5, 60, 4.95)]
-    [InlineData(30, 60, 18.25)]
-    public async Task Timeouts_GrowWithTheRequestTimeout_AsFarAsTheSessionAllows(double request, int ttl, double quorum)
+    [InlineData(1.8, 5, 10, 5, 1.75, 2)]
+    [InlineData(0.5, 1, 2, 1, 1.75, 2)]
+    [InlineData(1.8, 60, 3600, 60, 1.75, 2)]
+    [InlineData(60, 5, 3600, 60, 1.75, 2)]
+    [InlineData(60, 60, 10, 60, 1.75, 2)]
+    [InlineData(5, 30, 60, 5, 4.95, 2)]
+    [InlineData(5, -0.001, 60, 8, 4.95, 3)]
+    [InlineData(30, 6, 60, 60, 2.75, 3)]
+    [InlineData(30, 30, 60, 60, 18.25, 18.5)]
+    public async Task Timeouts_GrowOnlyAsFarAsAllLimitsAroundThem(
+        double request,
+        double call,
+        int ttl,
+        int stop,
+        double quorum,
+        double handover
+    )
     {
         PaxtorOptions options = new()
         {
             Quorum = { PaxtorOptions.SingleQuorum },
             Durability = DurabilityMode.Memory,
             RequestTimeout = TimeSpan.FromSeconds(request),
+            Processes = { CallTimeout = TimeSpan.FromSeconds(call) },
+            StopTimeout = TimeSpan.FromSeconds(stop),
             SessionTimeToLive = TimeSpan.FromSeconds(ttl),
         };
         await using PaxtorNode node = await PaxtorNode.StartAsync(options);
         Assert.Equal(quorum, node.LockService!.QuorumTimeout.TotalSeconds, precision: 3);
+        Assert.Equal(handover, node.LockService.Loop.Timeouts.Handover.TotalSeconds, precision: 3);
     }
 
     [Theory]
@@ -154,7 +168,7 @@ public sealed class NodeTimeoutsTests
     }
 
     [Fact]
-    public void FirstElection_Failover_AndQuorumLoss_TakeNoLonger()
+    public void FirstElection_AndTheReactionToCrashes_TakeNoLonger()
     {
         Assert.Equal(Measure(isPatient: false), Measure(isPatient: true), static (usual, patient) =>
             (patient - usual).Duration() < TimeSpan.FromMilliseconds(200)
@@ -179,7 +193,12 @@ public sealed class NodeTimeoutsTests
             Processes = new ProcessOptions().Add<Counter>(),
         };
         QuorumStoreOptions store = isPatient ? new() { RequestTimeout = TestOptions.RequestTimeout } : new();
-        cluster = new(new Simulation(1), options) { StoreOptions = store };
+        SessionOptions session = new() { TimeToLive = options.SessionTimeToLive };
+        cluster = new(new Simulation(1), options)
+        {
+            StoreOptions = store,
+            Timeouts = NodeTimeouts.Derive(store.RequestTimeout, Wait.Limit, session.SurvivedStall, Wait.Limit),
+        };
         cluster.Start();
         return Until(() => cluster.Nodes.All(n => n.NameService!.Members.All.Count == cluster.Nodes.Count));
     }

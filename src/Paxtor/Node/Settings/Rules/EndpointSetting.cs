@@ -97,7 +97,7 @@ internal static class EndpointSetting
     private static string HostOfUrl(string url) =>
         Uri.TryCreate(url, UriKind.Absolute, out Uri? uri) ? uri.IdnHost : url;
 
-    /// <summary>The port includes its colon. Both parts are empty if the text lacks one of them.</summary>
+    /// <summary>The port includes its colon. Both parts are empty if no colon follows a host.</summary>
     private static (string Host, string Port) Split(string text)
     {
         int colon = text.LastIndexOf(':');

@@ -47,10 +47,12 @@ internal static class NameSetting
     /// <summary>A client gets random digits, since one machine may run several copies of its program.</summary>
     private static string DefaultName(bool isVoter)
     {
+        // A hyphen and eight hex digits.
+        const int SuffixChars = 9;
         string program = ToNamePart(Assembly.GetEntryAssembly()?.GetName().Name ?? "node");
         string host = ToNamePart(Dns.GetHostName());
         string digits = isVoter ? "" : "-" + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(4));
-        return $"{program[..Math.Min(program.Length, NodeName.MaxNameChars - 9)]}{digits}@{host}";
+        return $"{program[..Math.Min(program.Length, NodeName.MaxNameChars - SuffixChars)]}{digits}@{host}";
     }
 
     private static string ToNamePart(string text)

@@ -4,7 +4,7 @@ namespace Paxtor.Processes;
 
 /// <summary>
 /// The lock-free message queue of a process, which also decides who runs its next turn. Any thread may push; only the
-/// turn takes. It is a mutable struct so that a call follows no further reference: never copy it.
+/// turn takes. A mutable struct, to avoid an indirection per call: never copy it.
 /// </summary>
 /// <remarks>
 /// <c>head</c> is null while the process is idle. Otherwise it is the newest message, and each message refers to the

@@ -26,9 +26,10 @@ internal static class UnservedMessages
             if (!cell.IsFinishing)
                 return false;
             int depth = cell.Ending.Unserved?.Depth ?? 0;
-            bool hasRoom =
-                depth < cell.Kind.MaxMailbox && cell.Runtime.Budget.TryAdd(cell, message, depth, isSent: false);
-            if (!hasRoom)
+            if (depth >= cell.Kind.MaxMailbox)
+                return false;
+            bool isReserved = cell.Runtime.Budget.TryAdd(cell, message, depth, isSent: false);
+            if (!isReserved)
                 return false;
             message.Depth = depth + 1;
             cell.Ending.AddUnserved(message);
