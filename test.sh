@@ -39,7 +39,7 @@ for argument in "$@"; do
         *) if [ ${#options[@]} -eq 0 ]; then wanted+=("$argument"); else options+=("$argument"); fi ;;
     esac
 done
-[ "$tier" = default ] || export PaxtorStrict=${PaxtorStrict:-true}
+[ "$tier" = default ] || export PAXTOR_FULL=1 PaxtorStrict=${PaxtorStrict:-true}
 [ "$tier" != long ] || export PAXTOR_LONG=1
 by_name=
 [[ ! " ${options[*]} " =~ \ -(class|method|namespace|trait|filter)\  ]] || by_name=yes
@@ -185,7 +185,7 @@ start() {
             filters+=(-trait- Run=Alone)
             case $tier:$file in
                 default:tests/Default/*) filters+=(-trait- Run=Full) ;;
-                rest:tests/Default/*) filters+=(-trait Run=Full) ;;
+                rest:tests/Default/*) filters+=(-trait Run=Full -trait Run=Sampled) ;;
             esac
         fi
     fi
@@ -212,7 +212,9 @@ start() {
         # These only compute, and give way to tests with real deadlines. At 19 they would starve beside other work.
         Bugs | Simulator | Lint) command=(nice -n 5 "${command[@]}") ;;&
         # .NET optimizes no hot loop while new methods keep being called, as they are until the last test.
-        Bugs | Simulator) command=(env DOTNET_TC_CallCountingDelayMs=0 DOTNET_gcConcurrent=0 "${command[@]}") ;;
+        Bugs | Core | Paxtor | Simulator)
+            command=(env DOTNET_TC_CallCountingDelayMs=0 DOTNET_gcConcurrent=0 "${command[@]}")
+            ;;
     esac
     timed "$work/$title.times" "${command[@]}" >"$work/$title" 2>&1 &
     running[$!]=$title began[$title]=$SECONDS

@@ -7,11 +7,27 @@ namespace Paxtor.Tests.PostgreSql;
 /// <summary>A real PostgreSQL server on the loopback address, with a new database.</summary>
 public sealed class PostgreSqlServer : IDisposable
 {
+    /// <summary>Never started. Servers copy its data directory, which is far cheaper than running initdb.</summary>
+    private static readonly Lazy<PostgreSqlServer> Template = new(static () =>
+    {
+        PostgreSqlServer template = new(fromTemplate: false);
+        AppDomain.CurrentDomain.ProcessExit += (_, _) => template.Dispose();
+        return template;
+    });
+
     private readonly TempFolder folder = new();
     private readonly StringBuilder output = new();
     private Process? process;
 
     public PostgreSqlServer()
+        : this(fromTemplate: true)
+    {
+        if (IsInstalled)
+            Start();
+    }
+
+    /// <summary>Creates the data directory, and does not start.</summary>
+    private PostgreSqlServer(bool fromTemplate)
     {
         if (!IsInstalled)
             return;
@@ -20,23 +36,10 @@ public sealed class PostgreSqlServer : IDisposable
 #pragma warning disable CA1416 // The tests run on Linux only.
         File.SetUnixFileMode(folder.Path, (UnixFileMode)0b111_111_111);
 #pragma warning restore CA1416
-        using Process made = Run(
-            "initdb",
-            "-D",
-            Data,
-            "-U",
-            "postgres",
-            "-A",
-            "trust",
-            "-E",
-            "UTF8",
-            "--locale=C",
-            "-N"
-        );
-        made.WaitForExit();
-        if (made.ExitCode != 0)
-            throw new InvalidOperationException($"initdb has failed: {Output}");
-        Start();
+        if (fromTemplate)
+            RunToEnd("cp", "-a", Template.Value.Data, Data);
+        else
+            RunToEnd("initdb", "-D", Data, "-U", "postgres", "-A", "trust", "-E", "UTF8", "--locale=C", "-N");
     }
 
     private PostgreSqlServer(int original, string[] options)
@@ -130,6 +133,14 @@ public sealed class PostgreSqlServer : IDisposable
         Kill();
     }
 
+    /// <summary>Starts a server with its own system identifier. All others of a test program share one.</summary>
+    public static PostgreSqlServer Unrelated()
+    {
+        PostgreSqlServer server = new(fromTemplate: false);
+        server.Start();
+        return server;
+    }
+
     /// <summary>Starts a server on a copy of the data directory of the one at a port.</summary>
     /// <param name="port">The port of the original.</param>
     /// <param name="options">Further options of pg_basebackup.</param>
@@ -171,11 +182,14 @@ public sealed class PostgreSqlServer : IDisposable
         return started;
     }
 
-    private void RunClientOf(int port, string program, string[] arguments)
+    private void RunClientOf(int port, string program, string[] arguments) =>
+        RunToEnd(program, ["-h", "127.0.0.1", "-p", $"{port}", "-U", "postgres", .. arguments]);
+
+    private void RunToEnd(string program, params IReadOnlyList<string> arguments)
     {
-        using Process client = Run(program, ["-h", "127.0.0.1", "-p", $"{port}", "-U", "postgres", .. arguments]);
-        client.WaitForExit();
-        if (client.ExitCode != 0)
+        using Process started = Run(program, arguments);
+        started.WaitForExit();
+        if (started.ExitCode != 0)
             throw new InvalidOperationException($"{program} has failed: {Output}");
     }
 

@@ -47,7 +47,7 @@ code=0
 run() {
     echo "$1"
     DOTNET_ROOT=$root DOTNET_ROLL_FORWARD=Major PAXTOR_LONG='' "tests/Default/$1" -noColor \
-        -trait- Run=Full -trait- Run=Alone -trait- Run=Long "${@:2}" | tee "$root/log" || code=1
+        -trait- Run=Alone -trait- Run=Long "${@:2}" | tee "$root/log" || code=1
     grep -aqF "bit .NET $version)" "$root/log" || { echo "$1 did not run on .NET $version."; code=1; }
     grep -aoE 'Total: [0-9]+(, Errors: .*|$)' "$root/log" >>"$root/totals" || code=1
 }

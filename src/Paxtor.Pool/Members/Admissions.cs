@@ -107,8 +107,8 @@ internal sealed class Admissions(PoolNode master, PoolOptions options, MasterLif
     }
 
     /// <summary>
-    /// Removes members that the previous master had, and that do not come to this one. They had no contact with a master
-    /// for the whole grace, so they have ended.
+    /// Removes the previous master's members that have not joined this one. They had no contact with a master for the
+    /// whole grace period, so they have exited.
     /// </summary>
     public async Task RemoveMissingAsync()
     {

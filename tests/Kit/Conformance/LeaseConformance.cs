@@ -180,6 +180,7 @@ public abstract class LeaseConformance : StoreConformance
         });
 
     [Fact]
+    [Trait("Run", "Full")]
     public Task KeepAlive_GivesAFullTimeToLiveFromThenOn() =>
         OnLoop(async () =>
         {

@@ -176,6 +176,7 @@ public abstract class NameConformance : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task NodeIsKilled_PermanentOnesComeBack_TemporaryOnesByTheNextUse()
     {
         await ShortenSessionAsync("c");
@@ -253,6 +254,7 @@ public abstract class NameConformance : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Topic_MovesWithoutAGap_AndReportsOneAfterACrash()
     {
         IDiary diary = nodes["a"].Names.Get<IDiary>("d", Deadlines.PatientCalls);
@@ -287,6 +289,7 @@ public abstract class NameConformance : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Reminder_WakesANameWithoutAProcess()
     {
         // A node looks for due reminders only after its first time to live.

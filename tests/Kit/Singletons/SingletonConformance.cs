@@ -100,6 +100,7 @@ public abstract class SingletonConformance : IAsyncDisposable
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Schedule_EachDueTimeHasOneRun_AndAnInterruptedOneIsRepeatedElsewhere()
     {
         Schedule seconds = Schedule.Every(TimeSpan.FromSeconds(1));

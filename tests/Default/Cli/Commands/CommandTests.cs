@@ -82,6 +82,7 @@ public sealed class CommandTests
     }
 
     [Theory]
+    [Trait("Run", "Full")]
     [InlineData("Quorum", "lock", "k", "--", "true")]
     [InlineData("Quorum", "node", "--data", "/tmp/nowhere")]
     [InlineData("Endpoints", "lock", "k", "--engine", "etcd", "--", "true")]
@@ -142,6 +143,7 @@ public sealed class CommandTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task DemoWithOpen_ProvesItsClaimsOnOneScreen_AndStaysUntilItIsStopped()
     {
         using DemoFolder folder = new();

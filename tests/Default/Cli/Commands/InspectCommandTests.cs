@@ -47,6 +47,7 @@ public sealed class InspectCommandTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Locks_TellWhoHoldsAndWhoWaits_InOrder()
     {
         await using LocalQuorum quorum = await LocalQuorum.StartAsync();

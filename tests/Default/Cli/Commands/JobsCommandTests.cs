@@ -7,6 +7,7 @@ namespace Paxtor.Cli.Tests.Commands;
 public sealed class JobsCommandTests
 {
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Job_IsPausedRequestedAndShown_AndItsTextStaysText()
     {
         await using SingleNode single = await SingleNode.StartAsync();

@@ -110,6 +110,7 @@ public sealed class NamesCommandTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task NamesMove_EmptiesANode_AndTake_LetsItHaveNamesAgain()
     {
         await using LocalQuorum quorum = await LocalQuorum.StartAsync();

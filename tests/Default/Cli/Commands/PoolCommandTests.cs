@@ -19,6 +19,7 @@ public sealed class PoolCommandTests : IDisposable
     private readonly TempFolder folder = new();
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Pool_StartsShowsAndStops_AndNothingIsLeft()
     {
         await File.WriteAllTextAsync(folder["hosts"], "localhost 2 workers=2", TestContext.Current.CancellationToken);

@@ -58,6 +58,7 @@ public sealed partial class SecretsInErrorsTests : IDisposable
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public void EverySetting_HidesEveryForm()
     {
         string certificate = authority.Issue("n@localhost");

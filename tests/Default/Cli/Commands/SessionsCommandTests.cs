@@ -7,6 +7,7 @@ using Paxtor.PostgreSql;
 namespace Paxtor.Cli.Tests.Commands;
 
 /// <summary>All leases and pauses here outlast the test, so only a command can have ended them.</summary>
+[Trait("Run", "Full")]
 public sealed class SessionsCommandTests
 {
     private static readonly LockOptions Fenced = new() { OnLost = OnLost.Fence };
@@ -39,7 +40,6 @@ public sealed class SessionsCommandTests
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task End_NeverGuesses_AndDoesNotWaitForAnOverdueLease()
     {
         await using AnyEngine engine = await AnyEngine.StartAsync(EngineKind.Postgres);
@@ -66,7 +66,6 @@ public sealed class SessionsCommandTests
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task End_WatchesADebuggedNodeBriefly_HoweverMuchTimeIsLeft()
     {
         await using AnyEngine engine = await AnyEngine.StartAsync(EngineKind.Postgres);
@@ -108,7 +107,6 @@ public sealed class SessionsCommandTests
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task Resume_OnEtcd_RaisesTheTokens_AndEndFindsALeaseWithoutItsRecord()
     {
         const long Floor = 1L << 45;

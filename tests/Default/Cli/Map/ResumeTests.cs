@@ -8,6 +8,7 @@ public sealed class ResumeTests : IDisposable
     private readonly TempFolder folder = new();
 
     [Theory]
+    [Trait("Run", "Full")]
     [InlineData("echo", @"a b\0c\nd\0e f\0", @"a\nb\0c d\0e\tf\0", "a\nb\nc d\ne\tf\n")]
     [InlineData("--joblog +more echo", @"a b\0", @"a\nb\0", "a\nb\n")]
     [InlineData("", @"echo a\0echo b\r\0", @"echo a\r\0echo b\0", "a\r\nb\n")]

@@ -14,6 +14,7 @@ public sealed class MigrateCommandTests : IDisposable
     public void Dispose() => folder.Dispose();
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Import_CopiesEveryRecord_AndRefusesOtherDataAndDamagedFiles()
     {
         await using SingleNode from = await SingleNode.StartAsync();

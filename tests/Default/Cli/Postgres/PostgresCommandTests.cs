@@ -28,6 +28,7 @@ public sealed class PostgresCommandTests(PostgreSqlServer server) : IClassFixtur
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Script_SetsUpAUserWithoutCreate_WhosePasswordStaysHidden()
     {
         await server.ExecuteAsync($"CREATE ROLE {schema} LOGIN PASSWORD '{Password}'");

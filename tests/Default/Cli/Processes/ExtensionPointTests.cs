@@ -1,6 +1,7 @@
 namespace Paxtor.Cli.Tests.Processes;
 
 /// <summary>In a process of their own, since listeners are global and an unhandled exception aborts it.</summary>
+[Trait("Run", "Full")]
 public sealed class ExtensionPointTests
 {
     private const string Points =

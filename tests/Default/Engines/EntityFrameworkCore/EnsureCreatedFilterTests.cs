@@ -8,6 +8,7 @@ using Paxtor.Tests.PostgreSql;
 namespace Paxtor.EntityFrameworkCore.Tests;
 
 /// <summary>EF Core reports to a listener of the test here, which the process's own filter does not observe.</summary>
+[Trait("Run", "Full")]
 public sealed class EnsureCreatedFilterTests : IClassFixture<PostgreSqlServer>, IDisposable
 {
     private readonly PostgreSqlServer server;

@@ -7,6 +7,7 @@ using Microsoft.EntityFrameworkCore.Migrations.Operations;
 namespace Paxtor.EntityFrameworkCore.Tests;
 
 /// <summary>The migration that EF Core makes after the call of <c>HasFence</c>.</summary>
+[Trait("Run", "Full")]
 public sealed class MigrationTests
 {
     [Fact]

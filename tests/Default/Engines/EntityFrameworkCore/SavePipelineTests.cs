@@ -8,6 +8,7 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Paxtor.EntityFrameworkCore.Tests;
 
 /// <summary>Fences together with what else takes part in a save: interceptors, events, cascades and pools.</summary>
+[Trait("Run", "Full")]
 public sealed class SavePipelineTests : IDisposable
 {
     private readonly SqliteConnection connection = new("Data Source=:memory:");

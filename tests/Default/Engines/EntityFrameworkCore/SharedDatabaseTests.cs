@@ -12,6 +12,7 @@ using Paxtor.Tests.PostgreSql;
 namespace Paxtor.EntityFrameworkCore.Tests;
 
 /// <summary>Tests the PostgreSQL engine in a database that EF Core creates and deletes.</summary>
+[Trait("Run", "Full")]
 public sealed class SharedDatabaseTests(PostgreSqlServer server) : IClassFixture<PostgreSqlServer>, IAsyncDisposable
 {
     private const string HasSchema = "SELECT to_regnamespace('paxtor') IS NOT NULL";
@@ -84,7 +85,6 @@ public sealed class SharedDatabaseTests(PostgreSqlServer server) : IClassFixture
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task ATry_RightAfterTheDatabaseIsCreated_WaitsUntilTheNodeHasNoticed()
     {
         // Prepared under another name, since creating it can take longer than a try waits.

@@ -4,6 +4,7 @@ using Microsoft.EntityFrameworkCore;
 namespace Paxtor.EntityFrameworkCore.Tests;
 
 /// <summary>Each test has a database in memory. All its contexts use one connection.</summary>
+[Trait("Run", "Full")]
 public sealed class SqliteFenceTests : FenceTests
 {
     private readonly SqliteConnection connection = new("Data Source=:memory:");

@@ -8,6 +8,7 @@ namespace Paxtor.PostgreSql.Tests;
 
 /// <summary>Keys and other text that the fence and state tables cannot hold, and those that they just can.</summary>
 [Collection(nameof(PostgreSqlServer))]
+[Trait("Run", "Full")]
 public sealed class RefusedKeyTests(PostgreSqlServer server) : IAsyncLifetime
 {
     private const string Fences = "refused_fences";

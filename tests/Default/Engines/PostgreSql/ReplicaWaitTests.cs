@@ -5,6 +5,7 @@ using Paxtor.Tests.PostgreSql;
 namespace Paxtor.PostgreSql.Tests;
 
 /// <summary>PostgreSQL reports success when a statement is cancelled that only waits for its replicas.</summary>
+[Trait("Run", "Full")]
 public sealed class ReplicaWaitTests(PostgreSqlServer server) : IClassFixture<PostgreSqlServer>, IAsyncLifetime
 {
     private const string Update = "UPDATE bills SET token = @token WHERE id = 1 AND token <= @token";

@@ -35,6 +35,7 @@ public sealed partial class ApiCommentTests
         );
 
     [Theory]
+    [Trait("Run", "Full")]
     [MemberData(nameof(MembersWithCode))]
     public async Task Code_Compiles(string id)
     {

@@ -9,6 +9,7 @@ public sealed class ExampleTests
         [.. Page.All.Where(static p => p.Blocks.Any(static b => b.Language == "csharp")).Select(static p => p.Path)];
 
     [Theory]
+    [Trait("Run", "Full")]
     [MemberData(nameof(PagesWithCSharp))]
     public async Task CSharp_Compiles(string path)
     {
@@ -17,6 +18,7 @@ public sealed class ExampleTests
     }
 
     [Theory]
+    [Trait("Run", "Full")]
     [InlineData("await locks.TakeAsync(1);", "CS1061")]
     [InlineData("await locks.AcquireAsync(1);", "PAX030")]
     [InlineData("using Paxtor; await using LockHandle held = await locks.AcquireAsync(1);", "CS0103")]
@@ -29,6 +31,7 @@ public sealed class ExampleTests
         );
 
     [Fact]
+    [Trait("Run", "Full")]
     public void NoExample_HidesATypeOfItsProject()
     {
         HashSet<string> taken = CSharpExamples.TakenNames();
@@ -38,6 +41,7 @@ public sealed class ExampleTests
 
     /// <summary>The blocks of a page are one module. All pages share one run of the slow compiler.</summary>
     [Fact]
+    [Trait("Run", "Full")]
     public async Task FSharp_Compiles()
     {
         using TempFolder folder = new();

@@ -11,18 +11,23 @@ public sealed record Fixture(string Release, int Voters = 1)
 
     private static readonly string[] All = Tree.Releases();
 
-    public static TheoryData<string> Releases => [.. All];
+    public static TheoryData<string> Releases => [.. All.Select(Row)];
 
     /// <summary>The releases for which <see cref="HasStates"/> holds.</summary>
-    public static TheoryData<string> LaterReleases => [.. All.Skip(1)];
+    public static TheoryData<string> LaterReleases => [.. All.Skip(1).Select(Row)];
 
     /// <summary>The releases for which <see cref="HasJobs"/> holds.</summary>
-    public static TheoryData<string> ReleasesWithJobs => [.. All.Skip(2)];
+    public static TheoryData<string> ReleasesWithJobs => [.. All.Skip(2).Select(Row)];
 
     /// <summary>The first three releases have no topics, actor references or line breaks in job logs.</summary>
-    public static TheoryData<string> ReleasesWithTopics => [.. All.Skip(3)];
+    public static TheoryData<string> ReleasesWithTopics => [.. All.Skip(3).Select(Row)];
 
-    public static MatrixTheoryData<string, int> Clusters => new(All, [1, 3]);
+    public static TheoryData<string, int> Clusters =>
+        [
+            .. from release in All
+            from voters in (int[])[1, 3]
+            select new TheoryDataRow<string, int>(release, voters) { Traits = TierOf(release) },
+        ];
 
     /// <summary>The first release has no states, roles, fences, job logs or keys of members.</summary>
     public bool HasStates => Release != All[0];
@@ -49,4 +54,10 @@ public sealed record Fixture(string Release, int Voters = 1)
         DataArchive.Unpack(this[DataArchive.FileName], folder.Path);
         return [.. Enumerable.Range(1, Voters).Select(i => folder[$"n{i}"])];
     }
+
+    private static TheoryDataRow<string> Row(string release) => new(release) { Traits = TierOf(release) };
+
+    /// <summary>The default tier opens the last release's data, and the full tier that of the others.</summary>
+    private static Dictionary<string, HashSet<string>> TierOf(string release) =>
+        release == All[^1] ? [] : new() { ["Run"] = ["Full"] };
 }

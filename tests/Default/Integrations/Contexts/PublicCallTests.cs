@@ -3,6 +3,7 @@ using System.Reflection;
 namespace Paxtor.Contexts.Tests;
 
 /// <summary>No public call of any package needs the synchronization context or task scheduler of its caller.</summary>
+[Trait("Run", "Full")]
 public sealed class PublicCallTests : IDisposable
 {
     private const string Callback = "The application or the generator implements it, and Paxtor calls it.";

@@ -41,6 +41,7 @@ internal static class TestHost
             ($"{section}:Durability", "Memory"),
             ($"{section}:Name", "test@localhost"),
             ($"{section}:RequestTimeout", $"{TestOptions.RequestTimeout}"),
+            ($"{section}:Processes:CallTimeout", $"{TestOptions.RequestTimeout}"),
             ($"{section}:SessionTimeToLive", $"{TestOptions.SessionTimeToLive}"),
         ];
 }

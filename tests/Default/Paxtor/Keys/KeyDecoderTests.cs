@@ -60,6 +60,7 @@ public sealed class KeyDecoderTests
     }
 
     [Theory]
+    [Trait("Run", "Full")]
     [InlineData(1)]
     [InlineData(2)]
     public void RandomValues_OfRandomTypes_ComeBack(int seed)

@@ -25,6 +25,7 @@ public sealed class LostSessionTests : IAsyncLifetime
     public static TheoryData<Handler> Handlers => [.. Enum.GetValues<Handler>()];
 
     [Theory]
+    [Trait("Run", "Full")]
     [InlineData(null, null, true)]
     [InlineData(null, OnLost.Fence, false)]
     [InlineData("FailFast", null, true)]

@@ -3,6 +3,7 @@ using Paxtor.Tests.Processes;
 namespace Paxtor.Tests.Locks;
 
 /// <summary>Locks that are held for too long, and what the node does and logs then.</summary>
+[Trait("Run", "Full")]
 public sealed class ForgottenLockTests
 {
     [Fact]

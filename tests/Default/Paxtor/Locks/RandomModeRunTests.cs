@@ -1,5 +1,6 @@
 namespace Paxtor.Tests.Locks;
 
+[Trait("Run", "Full")]
 public class RandomModeRunTests(ITestOutputHelper output)
 {
     [Fact]

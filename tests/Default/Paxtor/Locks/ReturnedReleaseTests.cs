@@ -4,6 +4,7 @@ using Paxtor.Testing;
 namespace Paxtor.Tests.Locks;
 
 /// <summary>Once a release has returned, another node finds the lock free, also while the leader hands over.</summary>
+[Trait("Run", "Full")]
 public sealed class ReturnedReleaseTests
 {
     private const int Seeds = 12;

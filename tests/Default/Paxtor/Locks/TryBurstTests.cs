@@ -10,6 +10,7 @@ public sealed class TryBurstTests(ITestOutputHelper output)
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
     [Theory]
+    [Trait("Run", "Full")]
     [InlineData("exclusive", 1, 1)]
     [InlineData("exclusive", 10, 10)]
     [InlineData("zero timeout", 1, 1)]

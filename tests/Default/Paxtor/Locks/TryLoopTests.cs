@@ -129,6 +129,7 @@ public class TryLoopTests
     }
 
     [Theory]
+    [Trait("Run", "Full")]
     [InlineData(0)]
     [InlineData(3)]
     public void Loops_with_short_timeouts_cost_a_few_requests_a_call_and_let_other_keys_through(int limit)

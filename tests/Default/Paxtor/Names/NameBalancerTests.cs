@@ -7,6 +7,7 @@ namespace Paxtor.Tests.Names;
 public sealed class NameBalancerTests
 {
     [Fact]
+    [Trait("Run", "Full")]
     public void NewNode_GetsItsShare_AfterAMinute_AndNothingMovesBack()
     {
         SimulatedCluster cluster = Start(1);

@@ -103,6 +103,7 @@ public sealed class NameRoomTests
     }
 
     [Theory]
+    [Trait("Run", "Full")]
     [InlineData("no state")]
     [InlineData("stays")]
     [InlineData("never")]

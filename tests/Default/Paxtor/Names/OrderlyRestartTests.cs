@@ -8,6 +8,7 @@ namespace Paxtor.Tests.Names;
 /// Real nodes that are restarted in order, one after the other, while another calls named processes on them. The
 /// simulator does the same with more nodes.
 /// </summary>
+[Trait("Run", "Full")]
 public sealed class OrderlyRestartTests
 {
     private const int Callers = 8;

@@ -31,6 +31,7 @@ public sealed class PermanentNameTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task ItsNodeIsKilled_ItRunsOnAnother()
     {
         await using Nodes nodes = await TemporaryNameTests.ThreeAsync(Deadlines.Expiring);
@@ -116,6 +117,7 @@ public sealed class PermanentNameTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task ManyNames_OfAKilledNode_AllComeBack()
     {
         await using Nodes nodes = await TemporaryNameTests.ThreeAsync(Deadlines.Expiring);

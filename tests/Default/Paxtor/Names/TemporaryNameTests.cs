@@ -35,6 +35,7 @@ public sealed class TemporaryNameTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Node_IsKilled_TheNextCallStartsItElsewhere_WithAHigherToken()
     {
         await using Nodes nodes = await ThreeAsync(Deadlines.Expiring);

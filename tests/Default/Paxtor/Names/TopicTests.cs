@@ -40,6 +40,7 @@ public sealed class TopicTests : IAsyncDisposable
     }
 
     [Theory]
+    [Trait("Run", "Full")]
     [InlineData(TopicLimits.LogMessages + 5, 1, TopicLimits.LogMessages)]
     [InlineData(20, 1_000_000, 16)]
     public async Task ASlowSubscriber_DelaysNobody_AndGetsAGapAndTheLatest(int count, int size, int kept)

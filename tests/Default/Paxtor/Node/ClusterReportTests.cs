@@ -6,6 +6,7 @@ using Paxtor.Transport;
 namespace Paxtor.Tests.Node;
 
 /// <summary>What a dashboard learns from the leader, and what it records there.</summary>
+[Trait("Run", "Full")]
 public sealed class ClusterReportTests : IDisposable
 {
     private static readonly ClusterSecret Secret = ClusterSecret.New();

@@ -12,6 +12,7 @@ namespace Paxtor.Tests.Node;
 /// release locks all the time, and one lock is held throughout.
 /// </summary>
 [UnsupportedOSPlatform("windows")]
+[Trait("Run", "Full")]
 public sealed class CredentialChangeTests : IAsyncLifetime
 {
     private readonly TempFolder folder = new();

@@ -15,6 +15,7 @@ public sealed class DataSizeTests : IDisposable
     public void Dispose() => folder.Dispose();
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task InDevelopment_StaysSmall_ThroughManyLocksAndRestarts()
     {
         long token = 0;
@@ -52,6 +53,7 @@ public sealed class DataSizeTests : IDisposable
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Directory_MovesBetweenDevelopmentAndProduction()
     {
         long token = 0;

@@ -64,6 +64,7 @@ public sealed class ForeignRecordTests
     /// Random keys and values, and good ones with bytes changed; then a node that starts finds them all.
     /// </summary>
     [Fact]
+    [Trait("Run", "Full")]
     public void RandomRecords_HarmNoNode()
     {
         for (int seed = 1; seed <= 10; seed++)
@@ -81,6 +82,7 @@ public sealed class ForeignRecordTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public void Records_WithChangedBytes_AreReadOrRefused()
     {
         Random random = new(1);

@@ -19,6 +19,8 @@ internal sealed class LoopbackCluster : IAsyncDisposable
     /// <summary>The secret of the nodes; null for none.</summary>
     public string? Secret { get; init; }
 
+    public bool HasProductionFiles { get; init; }
+
     public PaxtorNode?[] Nodes { get; } = new PaxtorNode?[3];
 
     public ConcurrentQueue<Exception> Fatal { get; } = new();
@@ -35,6 +37,9 @@ internal sealed class LoopbackCluster : IAsyncDisposable
             DataDirectory = voter is { } j ? DirectoryOf(j) : null,
             OnFatal = Fatal.Enqueue,
             Secret = Secret,
+            // For its small log files. Filling those of production would take longer than most tests.
+            IsDevelopment = !HasProductionFiles,
+            SurvivePauses = false,
         };
         options.Patient().SessionTimeToLive = SessionTimeToLive;
         foreach (string name in Voters)

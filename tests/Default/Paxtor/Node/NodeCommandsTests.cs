@@ -4,6 +4,7 @@ using Paxtor.Transport;
 namespace Paxtor.Tests.Node;
 
 /// <summary>The commands of an operator at one node to another one, over real connections.</summary>
+[Trait("Run", "Full")]
 public sealed class NodeCommandsTests
 {
     private static readonly ClusterSecret Secret = ClusterSecret.New();

@@ -40,6 +40,7 @@ internal sealed class Stubborn([StartArgument] string id, ProcessContext context
 }
 
 /// <summary>Real nodes that lose or give up their session while their owners work.</summary>
+[Trait("Run", "Full")]
 public sealed class OwnersStopFirstTests
 {
     private static readonly LockOptions FailFast = new() { OnLost = OnLost.FailFast };

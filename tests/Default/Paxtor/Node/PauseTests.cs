@@ -218,6 +218,7 @@ public sealed class NeverReplies : INeverReplies
         new(new TaskCompletionSource().Task.WaitAsync(cancellationToken));
 }
 
+[Trait("Run", "Full")]
 public sealed class FirstQuorumTests : PauseFixture
 {
     [Fact]

@@ -116,6 +116,7 @@ public sealed class PaxtorNodeStartTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Fatal_NodeThatOwnsALock_TellsItLostAndLetsGoOfEverything()
     {
         await using LoopbackCluster cluster = new();

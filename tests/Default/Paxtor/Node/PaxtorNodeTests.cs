@@ -7,7 +7,7 @@ public sealed class PaxtorNodeTests
     [Fact]
     public async Task Nodes_LockContendKillTheLeaderRestartAll_TokensOnlyGrow()
     {
-        await using LoopbackCluster cluster = new();
+        await using LoopbackCluster cluster = new() { HasProductionFiles = true };
         PaxtorNode client = await cluster.ClientAsync();
         Task<LockHandle> early = client.Locks.AcquireAsync("story", Wait.Limit);
 

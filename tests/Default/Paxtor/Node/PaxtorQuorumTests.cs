@@ -1,6 +1,7 @@
 namespace Paxtor.Tests.Node;
 
 /// <summary>Changes of the voters of real nodes, as an operator makes them.</summary>
+[Trait("Run", "Full")]
 public sealed class PaxtorQuorumTests : IDisposable
 {
     private readonly CancellationTokenSource limit = new(Wait.Limit);

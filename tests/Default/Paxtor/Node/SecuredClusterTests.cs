@@ -6,6 +6,7 @@ namespace Paxtor.Tests.Node;
 /// Voters with disks and TLS, of which two have no TLS 1.3. So every vote is proven with a voter key over TLS 1.2. It
 /// uses what differs most between operating systems, and is one of the portable tests.
 /// </summary>
+[Trait("Run", "Full")]
 public sealed class SecuredClusterTests
 {
     [Theory]

@@ -5,6 +5,7 @@ using Paxtor.Node;
 namespace Paxtor.Tests.Node;
 
 /// <summary>Real nodes that run, or have run, with the quorum <c>single</c> among three voters.</summary>
+[Trait("Run", "Full")]
 public sealed class SingleNodeSettingsTests
 {
     [Fact]

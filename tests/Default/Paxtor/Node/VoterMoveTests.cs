@@ -1,6 +1,7 @@
 namespace Paxtor.Tests.Node;
 
 /// <summary>Real nodes whose cluster moves to other voters, while a client with the old settings goes on.</summary>
+[Trait("Run", "Full")]
 public sealed class VoterMoveTests
 {
     [Fact]

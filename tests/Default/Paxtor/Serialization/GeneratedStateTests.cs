@@ -10,6 +10,7 @@ namespace Paxtor.Tests.Serialization;
 /// Nests random shapes into state types, and fills them with random values. Each shape knows how to print its values
 /// and which of them cannot be stored, so the oracle shares no code with the serializer.
 /// </summary>
+[Trait("Run", "Full")]
 public sealed class GeneratedStateTests
 {
     private const int Wrappers = 17;

@@ -5,6 +5,7 @@ using Paxtor.Testing;
 namespace Paxtor.Tests.State;
 
 /// <summary>Reminders that fail, are late, or compete with calls, in virtual time.</summary>
+[Trait("Run", "Full")]
 public sealed class ReminderFaultTests : IDisposable
 {
     private static readonly Schedule Soon = Schedule.In(TimeSpan.FromSeconds(1));

@@ -30,6 +30,7 @@ public sealed class ReminderTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public void ProcessThatRuns_GetsItsReminders_AndOneThatIsDueOnceIsGone()
     {
         SimulatedCluster cluster = Start(2);
@@ -70,6 +71,7 @@ public sealed class ReminderTests
 
     /// <summary>Otherwise, a reminder that always fails would end each process before it handles the call.</summary>
     [Fact]
+    [Trait("Run", "Full")]
     public void HandlerThatAlwaysThrows_LeavesTimeForCalls()
     {
         SimulatedCluster cluster = Start(6);

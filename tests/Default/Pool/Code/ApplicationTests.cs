@@ -64,6 +64,7 @@ public sealed class ApplicationTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Jobs_HaveTheCultureAndTheSwitchesOfTheProgram()
     {
         using TempFolder folder = new();

@@ -10,6 +10,7 @@ namespace Paxtor.Pool.Tests.Faults;
 public sealed class KillTests
 {
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Map_WhoseWorkersAreKilled_GivesEachResultOnce()
     {
         int kills = Environment.GetEnvironmentVariable("PAXTOR_KILLS") is { } wanted

@@ -7,6 +7,7 @@ namespace Paxtor.Pool.Tests.Faults;
 public sealed class MasterFailureTests(ITestOutputHelper output)
 {
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Master_Killed_WorkersEndLongBeforeTheGrace()
     {
         WorkerProcesses workers = new();

@@ -59,6 +59,7 @@ public sealed class CultureTests
     }
 
     [Theory]
+    [Trait("Run", "Full")]
     [InlineData("de-DE", "", "")]
     [InlineData("en-US", "de-DE", "")]
     [InlineData("th-TH", "th-TH", nameof(ThaiBuddhistCalendar))]

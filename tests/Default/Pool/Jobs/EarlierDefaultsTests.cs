@@ -1,6 +1,7 @@
 namespace Paxtor.Pool.Tests.Jobs;
 
 /// <summary>The defaults of earlier releases hold where they are harmless, with one warning.</summary>
+[Trait("Run", "Full")]
 public sealed class EarlierDefaultsTests
 {
     private readonly TestLog log = new();

@@ -68,6 +68,7 @@ public sealed class PlacementTests
     }
 
     [Theory]
+    [Trait("Run", "Full")]
     [MemberData(nameof(Distributions))]
     public void OldReports_CostLittle(string distribution)
     {
@@ -80,6 +81,7 @@ public sealed class PlacementTests
     }
 
     [Theory]
+    [Trait("Run", "Full")]
     [MemberData(nameof(Distributions))]
     public void JobsThatCanWait_EndWithinATenthOfTheBoundWhereSizesAllowIt_AndNoLaterThanByErlangsPlacement(
         string distribution

@@ -69,6 +69,7 @@ public sealed class DrainTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Drain_AWorkerThatDiesMeanwhile_ItsJobRunsAgainElsewhere()
     {
         WorkerProcesses workers = new();
@@ -101,6 +102,7 @@ public sealed class DrainTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Drain_WhatMustStay_IsRefused()
     {
         WorkerProcesses workers = new();

@@ -11,6 +11,7 @@ public sealed class SlowReaderTests
     private static int ran;
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task ResultsThatWait_AreBoundedInBytes()
     {
         int usual = (int)(MapResults<int, byte[]>.BytesMax / ResultBytes);

@@ -76,6 +76,7 @@ public sealed class AwkwardHostTests : IDisposable
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Stop_WhileAHostDoesNotReadTheProgram_LeavesNothing()
     {
         string copying = folder["copying"];

@@ -44,6 +44,7 @@ public sealed class DirectStartTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Start_OnOneHostByTwoNames_HasTheWorkersOfBoth()
     {
         WorkerProcesses workers = new();
@@ -64,6 +65,7 @@ public sealed class DirectStartTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Start_OfTheSameByTwoCallersAtOnce_StartsEachOnce()
     {
         WorkerProcesses workers = new();
@@ -95,6 +97,7 @@ public sealed class DirectStartTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     [UnsupportedOSPlatform("windows")]
     public async Task Start_OutputAndCaches_AreForThisUserAlone()
     {

@@ -17,6 +17,7 @@ public sealed class LifelineServerTests
     private const string Worker = "worker@127.0.0.1";
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task LifelineServer_FullOfDrippingStrangers_HangsUpOnTheOldest_AndServesAWorker()
     {
         using TransportSecurity secret = TransportSecurity.FromSecret(ClusterSecret.New());

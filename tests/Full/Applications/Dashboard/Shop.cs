@@ -106,6 +106,7 @@ public sealed class Shop : IAsyncDisposable
     private void Configure(PaxtorOptions options, string name)
     {
         options.Name = $"{name}@127.0.0.1";
+        options.Processes.CallTimeout = TestOptions.RequestTimeout;
         options.RequestTimeout = TestOptions.RequestTimeout;
         if (name != victim)
             options.SessionTimeToLive = TestOptions.SessionTimeToLive;

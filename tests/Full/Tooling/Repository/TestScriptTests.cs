@@ -42,7 +42,7 @@ public sealed class TestScriptTests : IDisposable
         "build true",
         "Unit -trait- Run=Long -trait- Run=Alone -trait- Run=Full",
         "build true",
-        "Unit -trait- Run=Long -trait- Run=Alone -trait Run=Full",
+        "Unit -trait- Run=Long -trait- Run=Alone -trait Run=Full -trait Run=Sampled",
         "Slow -trait- Run=Long -trait- Run=Alone",
         "Unit -trait- Run=Long -trait Run=Alone -parallel none"
     )]

@@ -68,6 +68,7 @@ public sealed class LockCommandTests(LocalQuorum quorum) : IClassFixture<LocalQu
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Timeout_WhileHeld_EndsWith75_EvenIfItPassesWhileConnecting()
     {
         await using ChildProcess holder = await HoldAsync("slow");

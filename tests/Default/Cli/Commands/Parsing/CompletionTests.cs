@@ -1,6 +1,7 @@
 namespace Paxtor.Cli.Tests.Commands;
 
 /// <summary>Completion by the shell: what the scripts ask for is answered, and bash's script works in bash.</summary>
+[Trait("Run", "Full")]
 public sealed class CompletionTests
 {
     [Theory]
@@ -44,7 +45,6 @@ public sealed class CompletionTests
         );
 
     [Theory]
-    [Trait("Run", "Full")]
     [InlineData("status")]
     [InlineData("locks")]
     [InlineData("lock")]

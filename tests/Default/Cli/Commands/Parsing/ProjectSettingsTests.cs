@@ -20,6 +20,7 @@ public sealed class ProjectSettingsTests : IDisposable
     public ProjectSettingsTests() => Write("Shop.csproj", "<Project><UserSecretsId>shop-1</UserSecretsId></Project>");
 
     [Fact]
+    [Trait("Run", "Full")]
     [System.Runtime.Versioning.UnsupportedOSPlatform("windows")]
     public async Task DevelopmentNode_IsFound_InEachRun()
     {
@@ -39,6 +40,7 @@ public sealed class ProjectSettingsTests : IDisposable
     }
 
     [Theory]
+    [Trait("Run", "Full")]
     [InlineData("Development")]
     [InlineData("Production")]
     public async Task SingleNode_WithItsOwnPortAndSecret_IsFound(string environment)
@@ -72,6 +74,7 @@ public sealed class ProjectSettingsTests : IDisposable
     }
 
     [Theory]
+    [Trait("Run", "Full")]
     [InlineData("{}", "paxtor locks", "PAXTOR_QUORUM")]
     [InlineData("""{ "Paxtor:Quorum": "single" }""", "paxtor node", "--quorum")]
     [InlineData("{\n\"Secret\": topsecret }", "paxtor locks", "appsettings.json: Line 2 is not valid JSON. Correct")]
@@ -91,6 +94,7 @@ public sealed class ProjectSettingsTests : IDisposable
     }
 
     [Theory]
+    [Trait("Run", "Full")]
     [InlineData(".paxtor/data/meta", "")]
     [InlineData("appsettings.json", """{ "Paxtor:Quorum": "single" }""")]
     [InlineData("appsettings.json", "broken")]
@@ -101,6 +105,7 @@ public sealed class ProjectSettingsTests : IDisposable
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task FolderOfThePools_IsNotTakenForAnApplicationsData()
     {
         File.Delete(folder["Shop.csproj"]);

@@ -4,6 +4,7 @@ namespace Paxtor.Cli.Tests.Commands;
 public sealed class VariablesTests
 {
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Node_ReadsPaddedVariables_AndLogsTheSourceOfItsVotersFirst()
     {
         using TempFolder root = new();

@@ -14,6 +14,7 @@ public sealed class BackupCommandTests : IDisposable
     public void Dispose() => folder.Dispose();
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task LostCluster_GoesOnFromABackup_WithGreaterTokens()
     {
         await using Cluster cluster = new();

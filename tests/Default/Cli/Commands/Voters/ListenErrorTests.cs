@@ -6,6 +6,7 @@ namespace Paxtor.Cli.Tests.Commands;
 public sealed class ListenErrorTests
 {
     [Theory]
+    [Trait("Run", "Full")]
     [InlineData("${P% *} node -q single -d d --listen 127.0.0.1:$port --health 127.0.0.1:$port", "port is in use")]
     [InlineData("${P% *} node -q single -d d --health 192.0.2.1:$port", "--health: cannot listen")]
     [InlineData("PAXTOR_POOLS=$(printf %0120d 1) $P start --host localhost", "too long. Change PAXTOR_POOLS")]

@@ -35,6 +35,7 @@ public sealed class NodeHealthTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task VoterAlone_IsLive_AndNotReady()
     {
         using TempFolder folder = new();

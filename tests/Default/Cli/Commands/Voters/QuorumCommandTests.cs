@@ -10,6 +10,7 @@ public sealed class QuorumCommandTests
     private static readonly QuorumStatus Three = Status([Voter(1, leads: true), Voter(2), Voter(3)], spare: 1);
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Replace_VoterThatLostItsDisk_WithTheDataOfAnother()
     {
         await using Cluster cluster = new();

@@ -6,6 +6,7 @@ namespace Paxtor.Cli.Tests.Commands;
 public sealed class QuorumRecoverCommandTests
 {
     [Fact]
+    [Trait("Run", "Full")]
     public async Task LastVoter_GoesOnAlone_WithGreaterTokens()
     {
         await using Cluster cluster = new();

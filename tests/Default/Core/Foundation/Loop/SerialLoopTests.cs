@@ -90,6 +90,7 @@ public sealed class SerialLoopTests
     }
 
     [Theory]
+    [Trait("Run", "Full")]
     [InlineData(false)]
     [InlineData(true)]
     public void An_item_posted_in_the_very_moment_the_loop_rests_is_run(bool inline)

@@ -24,6 +24,7 @@ public sealed class ClusterRecoveryTests
     ];
 
     [Fact]
+    [Trait("Run", "Full")]
     public void Recovery_EndedAtAnyOperation_LeavesTheOldClusterOrTheNewOne()
     {
         int old = 0,

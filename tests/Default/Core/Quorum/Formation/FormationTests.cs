@@ -61,6 +61,7 @@ public sealed class FormationTests
     /// Crashes at random moments of the first second, each microsecond of which is a step of somebody's.
     /// </summary>
     [Fact]
+    [Trait("Run", "Full")]
     public void CrashesAtAnyPoint_FormOneClusterAllTheSame()
     {
         for (int seed = 1; seed <= TestOptions.Scale(40, 150); seed++)
@@ -102,6 +103,7 @@ public sealed class FormationTests
     /// beyond it: what looks like a lost disk then is none, and the refusal is taken back.
     /// </summary>
     [Fact]
+    [Trait("Run", "Full")]
     public void StepToldLate_IsRefusedForAWhile_AndThenNoMore()
     {
         int refused = 0;

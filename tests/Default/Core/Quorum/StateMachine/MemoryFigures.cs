@@ -11,6 +11,7 @@ namespace Paxtor.Quorum.Tests.StateMachine;
 /// locks (default 100,000).
 /// </summary>
 [Collection(nameof(MemoryFiguresCollection))]
+[Trait("Run", "Full")]
 public sealed class MemoryFigures(ITestOutputHelper output)
 {
     private const int BytesPerLockMax = 350;

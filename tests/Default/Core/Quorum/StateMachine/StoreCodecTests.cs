@@ -123,6 +123,7 @@ public sealed class StoreCodecTests
     /// anything else.
     /// </summary>
     [Theory]
+    [Trait("Run", "Full")]
     [InlineData(1)]
     [InlineData(2)]
     public void Garbage_IsRefusedOrHarmless(int seed)

@@ -26,6 +26,7 @@ public sealed class BitRotTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public void Flip_OfAnyBitInTheLastSyncedGroup_IsRefused()
     {
         StorageRun run = Grown(7);

@@ -1,5 +1,6 @@
 namespace Paxtor.Quorum.Tests.Storage;
 
+[Trait("Run", "Full")]
 public sealed class CrashTests
 {
     [Fact]

@@ -3,6 +3,7 @@ namespace Paxtor.Quorum.Tests.Storage;
 public sealed class DiskFailureTests
 {
     [Theory]
+    [Trait("Run", "Full")]
     [InlineData(false)]
     [InlineData(true)]
     public void Failure_OfEachOperation_EndsTheLogOrIsTriedAgain_AndLosesNothingAcknowledged(bool powerFails)
@@ -41,6 +42,7 @@ public sealed class DiskFailureTests
 
     /// <summary>A full disk ended a voter while half of its log was free, and kept it from starting again.</summary>
     [Theory]
+    [Trait("Run", "Full")]
     [InlineData(false, false)]
     [InlineData(false, true)]
     [InlineData(true, false)]

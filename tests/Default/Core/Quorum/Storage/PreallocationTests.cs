@@ -5,6 +5,7 @@ using Paxtor.Testing.Disks;
 namespace Paxtor.Quorum.Tests.Storage;
 
 /// <summary>The log takes its space before the disk can fill, and reuses it without holding up commits.</summary>
+[Trait("Run", "Full")]
 public sealed class PreallocationTests
 {
     private const int Small = 16 << 10;

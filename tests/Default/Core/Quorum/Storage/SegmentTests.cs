@@ -127,6 +127,7 @@ public sealed class SegmentTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public void HugeAndZeroAndEmptyEntries_OfTheDefaultLimits_RoundTrip()
     {
         var options = new StorageOptions { SegmentBytes = 24 << 20 };

@@ -278,6 +278,7 @@ public sealed class LeaseTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public void TenThousandLeases_EndTogether()
     {
         ClusterRun run = ClusterRun.Started();

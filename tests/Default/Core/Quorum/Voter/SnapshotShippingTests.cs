@@ -66,6 +66,7 @@ public sealed class SnapshotShippingTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public void FollowerRestartedInTheMiddleOfASnapshot_CatchesUp()
     {
         for (int seed = 1; seed <= TestOptions.Scale(3, 10); seed++)

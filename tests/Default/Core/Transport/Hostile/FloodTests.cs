@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace Paxtor.Transport.Tests;
 
 /// <summary>Members come and go while strangers flood a node. A place that is held is not given back by time.</summary>
+[Trait("Run", "Full")]
 public sealed class FloodTests
 {
     private static TcpNetworkOptions WithFewPlaces(TcpNetworkOptions options) =>

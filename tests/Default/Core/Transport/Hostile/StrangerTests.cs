@@ -111,6 +111,7 @@ public sealed class StrangerTests : IAsyncLifetime
     }
 
     [Theory]
+    [Trait("Run", "Full")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Hundreds_of_silent_connections_are_capped_and_a_node_gets_in_meanwhile(bool tls)

@@ -173,6 +173,7 @@ public sealed class PlainStressTests : StressTests
     protected override int Races => TestOptions.Scale(100, 200);
 }
 
+[Trait("Run", "Full")]
 public sealed class TlsStressTests : StressTests
 {
     protected override TransportSecurity Security { get; } = TransportSecurity.FromSecret(ClusterSecret.New());

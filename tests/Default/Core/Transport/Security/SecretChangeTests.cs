@@ -3,6 +3,7 @@ using System.Net.Security;
 namespace Paxtor.Transport.Tests;
 
 /// <summary>Nodes change from one secret to the next while they run.</summary>
+[Trait("Run", "Full")]
 public sealed class SecretChangeTests
 {
     private static readonly ClusterSecret[] Secrets = [.. Enumerable.Range(0, 6).Select(_ => ClusterSecret.New())];

@@ -40,6 +40,7 @@ public sealed class WatchesOfOneMember(OneMember cluster) : WatchConformance
 }
 
 [Collection(nameof(OneMember))]
+[Trait("Run", "Full")]
 public sealed class QuorumOfOneMember(OneMember cluster) : QuorumConformance
 {
     protected override ValueTask<StoreHarness> StartAsync() =>

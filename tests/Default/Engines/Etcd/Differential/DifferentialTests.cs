@@ -10,6 +10,7 @@ namespace Paxtor.Etcd.Tests.Differential;
 /// Runs the same random steps on both engines, and compares all responses and watch events. PAXTOR_ETCD_OPERATIONS sets
 /// the number of steps, PAXTOR_ETCD_SEED the first seed.
 /// </summary>
+[Trait("Run", "Full")]
 public sealed class DifferentialTests(DifferentialTests.Etcd etcd) : IClassFixture<DifferentialTests.Etcd>
 {
     [Fact]

@@ -9,6 +9,7 @@ using Paxtor.State;
 namespace Paxtor.Etcd.Tests.Faults;
 
 /// <summary>Tests an etcd whose database has reached its quota.</summary>
+[Trait("Run", "Full")]
 public sealed class FullEtcdTests
 {
     private const string Remedy = "etcdctl alarm disarm";

@@ -10,6 +10,7 @@ namespace Paxtor.Etcd.Tests.Faults;
 
 /// <summary>Tests responses that have the status OK and are well-formed, but cannot answer their request.</summary>
 [Collection(nameof(OneMember))]
+[Trait("Run", "Full")]
 public sealed class UnfitAnswerTests(OneMember cluster)
 {
     private const string Right = "the right answer";

@@ -5,6 +5,7 @@ namespace Paxtor.Etcd.Tests.Locks;
 
 /// <summary>Tests names on etcd.</summary>
 [Collection(nameof(LockMembers))]
+[Trait("Run", "Full")]
 public sealed class EtcdNameTests(LockMembers cluster) : NameConformance
 {
     private static int prefixes;

@@ -5,6 +5,7 @@ namespace Paxtor.Etcd.Tests.Locks;
 
 /// <summary>Tests hosted singletons on etcd.</summary>
 [Collection(nameof(LockMembers))]
+[Trait("Run", "Full")]
 public sealed class EtcdSingletonTests(LockMembers cluster) : SingletonConformance
 {
     private static int prefixes;

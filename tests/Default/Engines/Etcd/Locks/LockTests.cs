@@ -6,6 +6,7 @@ namespace Paxtor.Etcd.Tests.Locks;
 
 /// <summary>Tests locks of real nodes on three members of etcd.</summary>
 [Collection(nameof(LockMembers))]
+[Trait("Run", "Full")]
 public sealed class LockTests(LockMembers cluster)
 {
     [Fact]

@@ -5,6 +5,7 @@ namespace Paxtor.Etcd.Tests.Members;
 
 /// <summary>With etcd, each node itself keeps what has happened since its start.</summary>
 [Collection(nameof(LockMembers))]
+[Trait("Run", "Full")]
 public sealed class ClusterEventTests(LockMembers cluster) : IDisposable
 {
     private readonly CancellationTokenSource limit = new(Wait.Limit);

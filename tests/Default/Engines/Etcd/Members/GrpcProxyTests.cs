@@ -4,6 +4,7 @@ namespace Paxtor.Etcd.Tests.Members;
 
 /// <summary>Tests endpoints that are etcd's grpc-proxy.</summary>
 [Collection(nameof(OneMember))]
+[Trait("Run", "Full")]
 public sealed class GrpcProxyTests(OneMember cluster)
 {
     private const string Refusal = "it is a grpc-proxy";

@@ -3,6 +3,7 @@ using Paxtor.Node;
 namespace Paxtor.Etcd.Tests.Members;
 
 /// <summary>Tests a cluster with a learner, which serves neither requests nor the list of members.</summary>
+[Trait("Run", "Full")]
 public sealed class LearnerTests
 {
     [Fact]

@@ -6,6 +6,7 @@ namespace Paxtor.Etcd.Tests.Members;
 
 /// <summary>A node shows the members of etcd as the voters of its cluster.</summary>
 [Collection(nameof(FaultyMembers))]
+[Trait("Run", "Full")]
 public sealed class MemberStateTests(FaultyMembers cluster)
 {
     [Fact]

@@ -9,6 +9,7 @@ using Paxtor.Etcd.Tests.Servers;
 namespace Paxtor.Etcd.Tests.Security;
 
 /// <summary>Tests certificates from an intermediate authority, and their renewal.</summary>
+[Trait("Run", "Full")]
 public sealed class ChainTests(ChainTests.Etcd etcd) : IClassFixture<ChainTests.Etcd>
 {
     private Certificates Files => etcd.Certificates;

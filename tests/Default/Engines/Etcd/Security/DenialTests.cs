@@ -5,6 +5,7 @@ using Paxtor.Tests.Names;
 namespace Paxtor.Etcd.Tests.Security;
 
 /// <summary>Tests nodes that etcd refuses, from their start or while they run.</summary>
+[Trait("Run", "Full")]
 public sealed class DenialTests(UserTests.Etcd etcd) : IClassFixture<UserTests.Etcd>, IDisposable
 {
     private readonly TestLog log = new();
@@ -106,7 +107,6 @@ public sealed class DenialTests(UserTests.Etcd etcd) : IClassFixture<UserTests.E
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task WrongPassword_IsTriedAtGrowingIntervals_AndACorrectedFileIsRead()
     {
         EtcdOptions options = Options("app/");

@@ -12,6 +12,7 @@ using Paxtor.Tests.Conformance;
 namespace Paxtor.Etcd.Tests.Security;
 
 /// <summary>Counts the logins that members have to check. Each member has one processor.</summary>
+[Trait("Run", "Full")]
 public sealed class LoginTests
 {
     [Fact]

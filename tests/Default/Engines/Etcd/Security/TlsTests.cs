@@ -5,6 +5,7 @@ using Paxtor.Etcd.Wire;
 namespace Paxtor.Etcd.Tests.Security;
 
 /// <summary>Tests etcd with TLS, a private authority and client certificates.</summary>
+[Trait("Run", "Full")]
 public sealed class TlsTests(TlsTests.Etcd etcd) : IClassFixture<TlsTests.Etcd>
 {
     [Fact]

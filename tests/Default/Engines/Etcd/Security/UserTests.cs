@@ -5,6 +5,7 @@ using Paxtor.Tests.Conformance;
 namespace Paxtor.Etcd.Tests.Security;
 
 /// <summary>Tests etcd with users: tokens, their renewal, and permissions.</summary>
+[Trait("Run", "Full")]
 public sealed class UserTests(UserTests.Etcd etcd) : IClassFixture<UserTests.Etcd>
 {
     [Fact]

@@ -14,6 +14,7 @@ public sealed class GrpcChannelTests
 
     /// <summary>The bytes exceed the windows of both directions, and the calls etcd's limit of streams.</summary>
     [Theory]
+    [Trait("Run", "Full")]
     [InlineData(8)]
     [InlineData(1)] // the watch takes a whole connection
     public async Task ManyLargeCalls_Complete(int streams)

@@ -12,6 +12,7 @@ using Paxtor.Tests.PostgreSql;
 namespace Paxtor.PostgreSql.Tests.Connections;
 
 /// <summary>Tests nodes that are given the application's data source.</summary>
+[Trait("Run", "Full")]
 public sealed class DataSourceTests(DataSourceTests.Secured secured) : IClassFixture<DataSourceTests.Secured>
 {
     private const int PoolSize = 4;
@@ -122,7 +123,6 @@ public sealed class DataSourceTests(DataSourceTests.Secured secured) : IClassFix
 
     /// <summary>The node needs the pool for its root certificate, or the server has no other connection.</summary>
     [Theory]
-    [Trait("Run", "Full")]
     [InlineData("VerifyFull", -1, true)]
     [InlineData("Disable", PoolSize, true)]
     [InlineData("Disable", PoolSize, false)]

@@ -8,6 +8,7 @@ using Paxtor.Tests.PostgreSql;
 namespace Paxtor.PostgreSql.Tests.Connections;
 
 /// <summary>Tests a node that lacks some of its connections, or cannot use them.</summary>
+[Trait("Run", "Full")]
 public sealed class LostConnectionTests(PostgreSqlServer server) : IClassFixture<PostgreSqlServer>
 {
     [Theory]
@@ -42,7 +43,6 @@ public sealed class LostConnectionTests(PostgreSqlServer server) : IClassFixture
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task OnlyConnection_RenewsUnderLoad()
     {
         Account account = await Account.CreateAsync(server);
@@ -64,7 +64,6 @@ public sealed class LostConnectionTests(PostgreSqlServer server) : IClassFixture
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task SilentConnection_CostsNoSession()
     {
         Account account = await Account.CreateAsync(server);
@@ -93,7 +92,6 @@ public sealed class LostConnectionTests(PostgreSqlServer server) : IClassFixture
     }
 
     [Theory]
-    [Trait("Run", "Full")]
     [InlineData("insufficient_privilege")]
     [InlineData("query_canceled")]
     public async Task NodeThatCannotWrite_GivesUpItsSession(string error)
@@ -120,7 +118,6 @@ public sealed class LostConnectionTests(PostgreSqlServer server) : IClassFixture
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task SaturatedPgBouncer_IsAnOutage_ExceptForAPoolOfItsOwn()
     {
         string database = await server.CreateDatabaseAsync();

@@ -8,6 +8,7 @@ using Paxtor.Tests.PostgreSql;
 namespace Paxtor.PostgreSql.Tests.Connections;
 
 /// <summary>Tests lists of hosts. Their connect timeout outlasts the test, so a node that waits for it fails.</summary>
+[Trait("Run", "Full")]
 public sealed class SilentHostTests(PostgreSqlServer server) : IClassFixture<PostgreSqlServer>
 {
     [Theory]
@@ -34,7 +35,6 @@ public sealed class SilentHostTests(PostgreSqlServer server) : IClassFixture<Pos
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task PrimaryFallsSilent_AndAllConnectionsFollowALatePromotion()
     {
         Account account = await Account.CreateAsync(server);

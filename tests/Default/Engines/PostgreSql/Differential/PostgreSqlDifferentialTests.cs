@@ -12,6 +12,7 @@ namespace Paxtor.PostgreSql.Tests.Differential;
 /// PAXTOR_POSTGRESQL_OPERATIONS sets the number of steps, PAXTOR_POSTGRESQL_SEED the first seed.
 /// </summary>
 [Collection(nameof(EngineServer))]
+[Trait("Run", "Full")]
 public sealed class PostgreSqlDifferentialTests(PostgreSqlServer server)
 {
     [Fact]

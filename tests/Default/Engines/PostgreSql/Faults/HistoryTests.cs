@@ -218,7 +218,7 @@ public sealed class DumpIntoNewServerTests : HistoryTests
         string dump = Server.Dump();
         for (int i = 0; i < 2; i++)
         {
-            PostgreSqlServer next = Own(new PostgreSqlServer());
+            PostgreSqlServer next = Own(PostgreSqlServer.Unrelated());
             next.Restore(dump);
             restored.Enqueue(next);
         }

@@ -52,7 +52,6 @@ public sealed class LongOutageTests(PostgreSqlServer server) : IClassFixture<Pos
     private static void Brief(PaxtorOptions options)
     {
         Deadlines.Expiring(options);
-        Deadlines.Hasty(options);
     }
 
     private static async Task<string?> HolderAsync(PaxtorNode asked, LockKey key) =>

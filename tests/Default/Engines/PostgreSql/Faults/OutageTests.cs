@@ -35,7 +35,7 @@ public sealed class OutageTests(PostgreSqlServer server) : IClassFixture<Postgre
     public async Task ServerPaused()
     {
         await using Workload load = new();
-        await load.StartAsync(Three(server.ConnectionString), Deadlines.Hasty);
+        await load.StartAsync(Three(server.ConnectionString));
         for (int i = 0; i < Rounds; i++)
         {
             using (server.Pause())
@@ -67,7 +67,7 @@ public sealed class OutageTests(PostgreSqlServer server) : IClassFixture<Postgre
     {
         using FaultyLink link = new(server.Port);
         await using Workload load = new();
-        await load.StartAsync(Three(link.ConnectionString), Deadlines.Hasty);
+        await load.StartAsync(Three(link.ConnectionString));
         for (int i = 0; i < Rounds; i++)
         {
             foreach (Action cut in (Action[])[link.Refuse, link.Swallow])

@@ -3,6 +3,7 @@ using Paxtor.Tests.PostgreSql;
 
 namespace Paxtor.PostgreSql.Tests.Faults;
 
+[Trait("Run", "Full")]
 public sealed class StagingTests
 {
     [Fact]

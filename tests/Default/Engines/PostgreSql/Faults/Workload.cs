@@ -58,6 +58,7 @@ internal sealed class Workload : IAsyncDisposable
         {
             PaxtorNode node = await started.StartAsync($"n{nodes.Count}", connectionString, options =>
             {
+                Deadlines.Hasty(options);
                 options.Cluster = cluster;
                 options.Listen = "127.0.0.1:0";
                 options.Processes.Add<Tally>();

@@ -8,6 +8,7 @@ using Paxtor.Tests.PostgreSql;
 namespace Paxtor.PostgreSql.Tests.Hosting;
 
 /// <summary>A node is killed while no other one runs.</summary>
+[Trait("Run", "Full")]
 public sealed class CrashedPredecessorTests(PostgreSqlServer server) : IClassFixture<PostgreSqlServer>, IAsyncLifetime
 {
     private const string LongOverdue = "UPDATE paxtor.paxtor_leases SET ttl = 900, renewed_at = '2020-01-01'";
@@ -42,7 +43,6 @@ public sealed class CrashedPredecessorTests(PostgreSqlServer server) : IClassFix
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task NextRun_GetsTheLockWithItsFirstTry_FromAServerThatIsSlowToConnect()
     {
         await CrashAsync();
@@ -140,7 +140,6 @@ public sealed class CrashedPredecessorTests(PostgreSqlServer server) : IClassFix
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task HostWithAStartupTimeout_Starts()
     {
         await CrashAsync();

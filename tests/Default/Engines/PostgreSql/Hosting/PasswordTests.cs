@@ -8,6 +8,7 @@ using static Paxtor.PostgreSql.Tests.Hosting.App;
 namespace Paxtor.PostgreSql.Tests.Hosting;
 
 /// <summary>Which password each new connection sends to a server that asks for one.</summary>
+[Trait("Run", "Full")]
 public sealed class PasswordTests(PasswordTests.Server server) : IClassFixture<PasswordTests.Server>
 {
     private readonly TestLog log = new();

@@ -107,6 +107,7 @@ public sealed class ReplicaTests(PostgreSqlServer server)
             (Own, text),
             ("Paxtor:Cluster", cluster),
             ("Paxtor:RequestTimeout", $"{TestOptions.RequestTimeout}"),
+            ("Paxtor:Processes:CallTimeout", $"{TestOptions.RequestTimeout}"),
             ("Paxtor:SessionTimeToLive", $"{TestOptions.SessionTimeToLive}")
         );
         builder.AddPaxtor().UsePaxtorPostgreSql();

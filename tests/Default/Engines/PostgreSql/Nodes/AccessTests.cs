@@ -5,6 +5,7 @@ using Paxtor.Tests.PostgreSql;
 namespace Paxtor.PostgreSql.Tests.Nodes;
 
 /// <summary>Tests users with few privileges, and passwords.</summary>
+[Trait("Run", "Full")]
 public sealed class AccessTests(PostgreSqlServer server) : IClassFixture<PostgreSqlServer>
 {
     [Fact]

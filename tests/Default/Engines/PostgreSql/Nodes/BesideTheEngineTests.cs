@@ -5,6 +5,7 @@ namespace Paxtor.PostgreSql.Tests.Nodes;
 
 /// <summary>Tests the fence table and the state store in the database of the engine, on the application's data source.</summary>
 [Collection(nameof(EngineServer))]
+[Trait("Run", "Full")]
 public sealed class BesideTheEngineTests(PostgreSqlServer server)
 {
     [Fact]

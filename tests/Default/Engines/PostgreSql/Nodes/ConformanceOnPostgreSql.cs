@@ -27,6 +27,7 @@ public sealed class PostgreSqlNameTests(PostgreSqlServer server) : NameConforman
 
 /// <summary>Tests hosted singletons on PostgreSQL.</summary>
 [Collection(nameof(EngineServer))]
+[Trait("Run", "Full")]
 public sealed class PostgreSqlSingletonTests(PostgreSqlServer server) : SingletonConformance
 {
     private readonly string cluster = EngineServer.NewName("singletons");

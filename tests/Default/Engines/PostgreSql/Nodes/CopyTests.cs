@@ -8,6 +8,7 @@ using Paxtor.Tests.PostgreSql;
 namespace Paxtor.PostgreSql.Tests.Nodes;
 
 /// <summary>Tells copies of a database from the original, as a role that has only the grants of the script.</summary>
+[Trait("Run", "Full")]
 public sealed class CopyTests(PostgreSqlServer server) : IClassFixture<PostgreSqlServer>, IAsyncLifetime
 {
     private const string Pause = "SELECT ttl FROM paxtor.paxtor_leases WHERE id = 0";
@@ -59,7 +60,6 @@ public sealed class CopyTests(PostgreSqlServer server) : IClassFixture<PostgreSq
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task PhysicalCopyOnAnotherPort_EndsItsSessions()
     {
         await (await StartAsync()).UntilSessionAsync();

@@ -6,6 +6,7 @@ using Paxtor.Tests.PostgreSql;
 namespace Paxtor.PostgreSql.Tests.Nodes;
 
 /// <summary>Tests the engine in a database that it shares with others, and whose settings are theirs.</summary>
+[Trait("Run", "Full")]
 public sealed class DatabaseTests(PostgreSqlServer server) : IClassFixture<PostgreSqlServer>
 {
     [Theory]
@@ -29,7 +30,6 @@ public sealed class DatabaseTests(PostgreSqlServer server) : IClassFixture<Postg
     }
 
     [Theory]
-    [Trait("Run", "Full")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task UnusualSettings_ChangeNothing(bool isPooled)

@@ -14,6 +14,7 @@ public sealed class LockRunTests(PostgreSqlServer server) : StoreConformance
     protected override ValueTask<StoreHarness> StartAsync() => PostgreSqlHarness.StartAsync(server);
 
     [Theory]
+    [Trait("Run", "Full")]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]

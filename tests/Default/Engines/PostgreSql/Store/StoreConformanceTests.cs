@@ -44,6 +44,7 @@ public sealed class StoreWatchTests(PostgreSqlServer server) : WatchConformance
 }
 
 [Collection(nameof(StoreServer))]
+[Trait("Run", "Full")]
 public sealed class StoreQuorumTests(PostgreSqlServer server) : QuorumConformance
 {
     protected override ValueTask<StoreHarness> StartAsync() =>

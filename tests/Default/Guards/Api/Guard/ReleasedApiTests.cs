@@ -56,6 +56,7 @@ public sealed class ReleasedApiTests
         );
 
     [Theory]
+    [Trait("Run", "Full")]
     [InlineData("class C { public void M() {} }", "class C { internal void M() {} }")]
     [InlineData("class C { public void M() {} }", "class C { [System.Obsolete] public void M() {} }")]
     [InlineData("class C { public void M() {} }", "class C { public void M(int a = 0) {} }")]

@@ -112,6 +112,7 @@ public sealed class DashboardGuardTests : IAsyncLifetime
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task BadInput_IsNeverAServerError()
     {
         string[] texts =

@@ -6,6 +6,7 @@ namespace Paxtor.Tests.Processes.Chains;
 public sealed class CallTimeoutTests
 {
     [Theory]
+    [Trait("Run", "Full")]
     [InlineData(false)]
     [InlineData(true)]
     public async Task TheProxysOptionsComeFirst_ThenTheMethod_TheContract_AndTheNode(bool isSpread)

@@ -1,6 +1,7 @@
 namespace Paxtor.Tests.Processes.Chains;
 
 /// <summary>What holds on every runtime, whether or not the continuations of tasks can be followed.</summary>
+[Trait("Run", "Full")]
 public sealed class NamedCycleTests
 {
     private static readonly string[] Kinds =

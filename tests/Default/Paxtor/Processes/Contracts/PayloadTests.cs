@@ -163,6 +163,7 @@ public sealed class PayloadTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public void RandomBytes_GiveAValueOrAWireFormatException()
     {
         Random random = new(5);

@@ -5,6 +5,7 @@ using Paxtor.Testing;
 namespace Paxtor.Tests.Processes.Members;
 
 /// <summary>A lock and an idle node cost the same with any number of nodes, and a join one frame for each.</summary>
+[Trait("Run", "Full")]
 public sealed class ManyNodesTests(ITestOutputHelper output)
 {
     private const int LateNodes = 10;

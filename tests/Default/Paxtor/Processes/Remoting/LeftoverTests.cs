@@ -6,6 +6,7 @@ using Paxtor.Tests.Names;
 namespace Paxtor.Tests.Processes.Remoting;
 
 /// <summary>What nodes, processes and references leave behind once they are gone: nothing.</summary>
+[Trait("Run", "Full")]
 public sealed class LeftoverTests
 {
     private readonly Board board = new();

@@ -5,12 +5,12 @@ namespace Paxtor.Tests.Processes.Remoting;
 /// <summary>
 /// Two OS processes: one is killed, stopped and continued while calls, links, monitors and streams are under way.
 /// </summary>
+[Trait("Run", "Full")]
 public sealed class OsProcessTests
 {
     private readonly Board board = new();
 
     [Theory]
-    [Trait("Run", "Full")]
     [InlineData(Signals.SIGKILL)]
     [InlineData(Signals.SIGSTOP)]
     public async Task Node_KilledOrStopped_AllThatWasUnderWayEndsOnce(int signal)

@@ -1,6 +1,7 @@
 namespace Paxtor.Tests.Processes;
 
 /// <summary>Many threads at once: what must hold however they interleave.</summary>
+[Trait("Run", "Full")]
 public sealed class StressTests
 {
     private const int Threads = 8;

@@ -6,6 +6,7 @@ namespace Paxtor.Pool.Tests.Jobs;
 /// <summary>
 /// Ends, unlinks and starts at the same time: whatever came first, what links promise holds, and nothing is left.
 /// </summary>
+[Trait("Run", "Full")]
 public sealed class CrossClusterLinkRaceTests
 {
     [Theory]

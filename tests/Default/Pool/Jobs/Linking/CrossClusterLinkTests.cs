@@ -345,6 +345,7 @@ public sealed class CrossClusterLinkTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task ManyJobsOfOneCaller_EachIsToldOnce_AndAllEndWithIt()
     {
         const int Count = 200;

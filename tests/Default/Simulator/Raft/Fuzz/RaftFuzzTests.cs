@@ -3,6 +3,7 @@ namespace Paxtor.Raft.Tests.Fuzz;
 /// <summary>
 /// RAFT_FUZZ_SEED replays one seed, and prints what happens; RAFT_FUZZ_SEEDS runs that many, from RAFT_FUZZ_FIRST on.
 /// </summary>
+[Trait("Run", "Sampled")]
 public sealed class RaftFuzzTests
 {
     private const int Steps = 600;
@@ -96,7 +97,7 @@ public sealed class RaftFuzzTests
     {
         var (first, seeds) = Number("RAFT_FUZZ_SEED") is { } only
             ? (only, 1)
-            : (Number("RAFT_FUZZ_FIRST") ?? 1, Number("RAFT_FUZZ_SEEDS") ?? Seeds);
+            : (Number("RAFT_FUZZ_FIRST") ?? 1, Number("RAFT_FUZZ_SEEDS") ?? TestOptions.Sample(Seeds));
         for (var seed = first; seed < first + seeds; seed++)
         {
             var run = new RaftFuzz(seed, changes);

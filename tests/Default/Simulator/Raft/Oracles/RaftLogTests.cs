@@ -52,6 +52,7 @@ public sealed class RaftLogTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public void Slices_once_handed_out_never_change_and_the_log_does_what_a_list_would()
     {
         var random = new Random(5);

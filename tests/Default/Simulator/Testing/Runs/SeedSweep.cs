@@ -37,7 +37,7 @@ internal sealed class SeedSweep
     /// did: one with its whole trace, or many.
     /// </summary>
     /// <param name="what">What they are of, before the word "seeds"; with a space behind it.</param>
-    /// <param name="count">How many in a long run; a default run has a quarter of them.</param>
+    /// <param name="count">How many in a long run; a full run has a quarter of them.</param>
     /// <param name="execute">Runs one; the second argument, when there is one, is told each line of its trace.</param>
     /// <exception cref="XunitException">One failed.</exception>
     public static void RunAsked(string what, int count, Func<int, Action<string>?, RunResult> execute)
@@ -53,7 +53,7 @@ internal sealed class SeedSweep
 
         int first = Setting("PAXTOR_SIM_FIRST") ?? 1;
         long began = Stopwatch.GetTimestamp();
-        int seeds = Setting("PAXTOR_SIM_SEEDS") ?? TestOptions.Scale((count + 3) / 4, count);
+        int seeds = Setting("PAXTOR_SIM_SEEDS") ?? TestOptions.Sample(TestOptions.Scale((count + 3) / 4, count));
         SeedSweep sweep = Run(first, seeds, Setting("PAXTOR_SIM_FAILURES") ?? 5, seed => execute(seed, null));
         TimeSpan took = Stopwatch.GetElapsedTime(began);
         Console.WriteLine(

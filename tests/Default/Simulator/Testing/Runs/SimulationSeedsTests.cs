@@ -7,6 +7,7 @@ namespace Paxtor.Testing.Tests.Runs;
 /// many to run (default 200) and <c>PAXTOR_SIM_FIRST</c> with which to begin (default 1). It stops at
 /// <c>PAXTOR_SIM_FAILURES</c> seeds that fail (default 5).
 /// </summary>
+[Trait("Run", "Sampled")]
 public sealed class SimulationSeedsTests
 {
     [Fact]

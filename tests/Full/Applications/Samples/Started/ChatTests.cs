@@ -119,6 +119,8 @@ public sealed class ChatTests(Site site) : IAsyncDisposable
                 "Chat",
                 instance == 0 ? "Chat" : $"chat{instance}",
                 "--shutdownTimeoutSeconds=3600",
+                $"--Paxtor:RequestTimeout={TestOptions.RequestTimeout}",
+                $"--Paxtor:Processes:CallTimeout={TestOptions.RequestTimeout}",
                 $"--Paxtor:SessionTimeToLive={TestOptions.SessionTimeToLive}"
             );
             instances[instance] = (process, process.Output.ReadToEndAsync());

@@ -91,6 +91,7 @@ public sealed class EmbeddedWatchesInAVoter(EmbeddedCluster cluster) : WatchConf
     protected override ValueTask<StoreHarness> StartAsync() => new(new EmbeddedHarness(cluster, fromVoter: true));
 }
 
+[Trait("Run", "Full")]
 public sealed class EmbeddedQuorum(ImpatientCluster cluster) : QuorumConformance, IClassFixture<ImpatientCluster>
 {
     protected override ValueTask<StoreHarness> StartAsync() => new(new EmbeddedHarness(cluster, fromVoter: false));

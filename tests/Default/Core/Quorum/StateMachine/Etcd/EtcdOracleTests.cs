@@ -9,6 +9,7 @@ namespace Paxtor.Quorum.Tests.StateMachine.Etcd;
 /// The oracle behind the oracle: what the state machine answers, revisions included, is what a real etcd answers to the
 /// same requests.
 /// </summary>
+[Trait("Run", "Full")]
 public sealed class EtcdOracleTests
 {
     [Theory]

@@ -6,6 +6,7 @@ namespace Paxtor.Quorum.Tests.Voter.Elections;
 /// How long a cluster that loses its leader answers no write, in virtual time. PAXTOR_FAILOVER_SEEDS runs that many
 /// seeds in place of the usual number, and PAXTOR_FAILOVER_SEED one of them with its whole trace.
 /// </summary>
+[Trait("Run", "Full")]
 public sealed class FailoverTimeTests
 {
     [Theory]

@@ -1,6 +1,7 @@
 namespace Paxtor.Testing.Tests.Runs.Chains;
 
 /// <summary>Many runs with chains of calls, with the same variables as <see cref="SimulationSeedsTests"/>.</summary>
+[Trait("Run", "Sampled")]
 public sealed class ChainSeedsTests
 {
     [Fact]
@@ -8,6 +9,7 @@ public sealed class ChainSeedsTests
         SeedSweep.RunAsked("chain ", 24, ChainRun.Execute);
 
     [Fact]
+    [Trait("Run", "Full")]
     public void A_seed_repeats() =>
         Assert.Equal(ChainRun.Execute(1_000_001).TraceHash, ChainRun.Execute(1_000_001).TraceHash);
 }

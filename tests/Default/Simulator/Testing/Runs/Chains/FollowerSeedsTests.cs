@@ -1,6 +1,7 @@
 namespace Paxtor.Testing.Tests.Runs.Chains;
 
 /// <summary>Actors that call each other, with the default timeouts on virtual time.</summary>
+[Trait("Run", "Sampled")]
 public sealed class FollowerSeedsTests
 {
     [Fact]

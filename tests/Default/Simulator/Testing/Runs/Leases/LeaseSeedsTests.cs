@@ -4,6 +4,7 @@ namespace Paxtor.Testing.Tests.Runs.Leases;
 /// Many runs of leases under restless leaders, one a seed, with the same variables as
 /// <see cref="SimulationSeedsTests"/>; the default is 50 seeds.
 /// </summary>
+[Trait("Run", "Sampled")]
 public sealed class LeaseSeedsTests
 {
     [Fact]

@@ -6,6 +6,7 @@ namespace Paxtor.Testing.Tests.Runs.Names;
 /// Many runs with names, one a seed, with the same variables as <see cref="SimulationSeedsTests"/>; the default is 50
 /// seeds.
 /// </summary>
+[Trait("Run", "Sampled")]
 public sealed class NameSeedsTests
 {
     [Fact]

@@ -6,6 +6,7 @@ namespace Paxtor.Testing.Tests.Runs.Processes;
 /// Many runs of processes, one a seed, with the same variables as <see cref="SimulationSeedsTests"/>; the default is
 /// 100 seeds.
 /// </summary>
+[Trait("Run", "Sampled")]
 public sealed class ProcessSeedsTests
 {
     [Fact]

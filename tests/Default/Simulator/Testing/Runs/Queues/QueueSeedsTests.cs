@@ -4,6 +4,7 @@ namespace Paxtor.Testing.Tests.Runs.Queues;
 /// Many runs of requests that race in the queue of one lock, one a seed, with the same variables as
 /// <see cref="SimulationSeedsTests"/>; the defaults are 30 and 10 seeds.
 /// </summary>
+[Trait("Run", "Sampled")]
 public sealed class QueueSeedsTests
 {
     [Fact]

@@ -4,6 +4,7 @@ namespace Paxtor.Testing.Tests.Runs.Schedules;
 /// Many runs of a singleton with a schedule, one a seed, with the same variables as <see cref="SimulationSeedsTests"/>;
 /// the default is 20 seeds.
 /// </summary>
+[Trait("Run", "Sampled")]
 public sealed class ScheduleSeedsTests
 {
     [Fact]

@@ -4,6 +4,7 @@ namespace Paxtor.Testing.Tests.Runs.Settings;
 /// Many runs in which the settings name voters of several clusters, one a seed, with the same variables as
 /// <see cref="SimulationSeedsTests"/>; the default is 45 seeds.
 /// </summary>
+[Trait("Run", "Sampled")]
 public sealed class SettingsSeedsTests
 {
     [Fact]

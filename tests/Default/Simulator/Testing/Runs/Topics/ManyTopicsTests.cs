@@ -29,6 +29,7 @@ public sealed class ManyTopicsTests
     }
 
     [Theory]
+    [Trait("Run", "Full")]
     [InlineData(true, false)]
     [InlineData(false, true)]
     [InlineData(true, true)]

@@ -6,6 +6,7 @@ namespace Paxtor.Testing.Tests.Runs.Topics;
 /// Clients publish to topics with subscribed loops and actors: first while nodes leave gracefully, which may cause no
 /// gap, then while they fail, then not at all, and then without faults. <see cref="TopicWorld"/> has the checks.
 /// </summary>
+[Trait("Run", "Sampled")]
 public sealed class TopicSeedsTests
 {
     private static readonly string[] Clients = ["c1@sim", "c2@sim", "c3@sim"];
@@ -16,6 +17,7 @@ public sealed class TopicSeedsTests
 
     /// <summary>In this one, an offer also reaches a process that has not got its name.</summary>
     [Fact]
+    [Trait("Run", "Full")]
     public void A_seed_repeats() => Assert.Equal(Execute(105).TraceHash, Execute(105).TraceHash);
 
     private static RunResult Execute(int seed, Action<string>? listener = null)
