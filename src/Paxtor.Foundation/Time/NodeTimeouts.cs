@@ -95,19 +95,19 @@ internal sealed class NodeTimeouts
         TimeSpan stopTimeout
     )
     {
-        TimeSpan extension = requestTimeout - DefaultRequestTimeout;
+        TimeSpan growth = requestTimeout - DefaultRequestTimeout;
 
         // A call that timed out while it still waited for a connection would not learn that it is safe to retry.
         if (callTimeout != Timeout.InfiniteTimeSpan)
-            extension = Limit(extension, callTimeout - DefaultCallTimeout);
+            growth = Limit(growth, callTimeout - DefaultCallTimeout);
 
         // A node must leave a hung server in time to renew its session at another. With a request timeout of 30 s and
         // the default session, it would otherwise wait for that server until it had lost all its locks.
-        extension = Limit(extension, (survivedStall - DefaultSurvivedStall) / 2);
+        growth = Limit(growth, (survivedStall - DefaultSurvivedStall) / 2);
 
         // A hung peer must leave the shutdown enough time to release the node's locks.
-        TimeSpan shutdownExtension = Limit(extension, (stopTimeout - DefaultStopTimeout) / 3);
-        return new NodeTimeouts(extension, shutdownExtension);
+        TimeSpan shutdownGrowth = Limit(growth, (stopTimeout - DefaultStopTimeout) / 3);
+        return new NodeTimeouts(growth, shutdownGrowth);
     }
 
     /// <summary>Returns the smaller time, or zero if that is negative: no timeout falls below its default.</summary>

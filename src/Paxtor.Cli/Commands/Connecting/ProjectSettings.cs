@@ -53,15 +53,15 @@ internal sealed class ProjectSettings
     /// </summary>
     public static CommandSources Load(ParseResult parsed)
     {
-        CommandSources sources = new(parsed);
+        CommandSources given = new(parsed);
         bool isClusterGiven =
-            sources.IsSet(CommandSettings.Quorum)
-            || sources.IsSet(CommandSettings.EtcdEndpoints)
-            || sources.IsSet(CommandSettings.PostgresConnection)
-            || (sources.Offers(CommandSettings.Data) && sources.IsSet(CommandSettings.Data));
+            given.IsSet(CommandSettings.Quorum)
+            || given.IsSet(CommandSettings.EtcdEndpoints)
+            || given.IsSet(CommandSettings.PostgresConnection)
+            || (given.Offers(CommandSettings.Data) && given.IsSet(CommandSettings.Data));
         if (!isClusterGiven)
-            new ProjectSettings(sources).AddToSources();
-        return sources;
+            new ProjectSettings(given).AddToSources();
+        return given;
     }
 
     /// <summary><c>--cluster orders</c> means the node of <c>AddPaxtor("orders")</c>, if that has settings.</summary>

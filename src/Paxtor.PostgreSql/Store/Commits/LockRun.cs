@@ -51,11 +51,11 @@ internal sealed class LockRun
         if (!enters && !Leaves(first))
             return null;
 
-        List<TransactionRequest> members = [];
+        List<TransactionRequest> run = [];
         HashSet<StoreKey> entries = [];
-        while (members.Count < available)
+        while (run.Count < available)
         {
-            TransactionRequest? request = Candidate(requests[from + members.Count]);
+            TransactionRequest? request = Candidate(requests[from + run.Count]);
             if (request is null)
                 break;
             Transaction next = request.Transaction;
@@ -66,10 +66,10 @@ internal sealed class LockRun
             bool isNewEntry = entries.Add(next.Then[^1].Range.Start);
             if (!isNewEntry)
                 break;
-            members.Add(request);
+            run.Add(request);
         }
 
-        return members.Count < MinLength ? null : new LockRun(members);
+        return run.Count < MinLength ? null : new LockRun(run);
     }
 
     public void AddTo(Batch batch)

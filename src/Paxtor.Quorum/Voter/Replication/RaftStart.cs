@@ -9,8 +9,10 @@ using Paxtor.Transport;
 namespace Paxtor.Quorum.Voter;
 
 /// <summary>Keeps the state from the disk until the voter starts, and builds the Raft core from it.</summary>
-internal sealed class RaftStart(QuorumVoterOptions options, RecoveredState? recovered, ILogger logger)
+internal sealed class RaftStart(QuorumVoterOptions options, RecoveredState? fromDisk, ILogger logger)
 {
+    private RecoveredState? recovered = fromDisk;
+
     /// <summary>The recovered snapshot, or an empty one with the first members.</summary>
     public RaftSnapshot BaseSnapshot(StoredIdentity identity)
     {
