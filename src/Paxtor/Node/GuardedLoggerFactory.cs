@@ -84,7 +84,8 @@ internal sealed partial class GuardedLoggerFactory(ILoggerFactory inner) : ILogg
     private sealed class Logger(GuardedLoggerFactory factory, ILogger target, bool isOwn, bool isQueued) : ILogger
     {
         /// <summary>A bit for each enabled level. Cached, since asking a provider may block too.</summary>
-        private volatile int levels = -1 << (int)LogLevel.Information;
+        /// <remarks>All levels pass until the provider has answered. Delivery checks the level again.</remarks>
+        private volatile int levels = -1;
         private long levelsExpire;
 
         public Logger Bypass(TimeSpan wait)

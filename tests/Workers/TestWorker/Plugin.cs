@@ -43,6 +43,8 @@ internal static class Plugin
     private static void Configure(PaxtorOptions options, string quorum, string folder)
     {
         options.Processes.Add<Jar>().Add<Pantry>();
+        options.RequestTimeout = TimeSpan.FromSeconds(30);
+        options.Processes.CallTimeout = TimeSpan.FromSeconds(30);
         options.SessionTimeToLive = TimeSpan.FromMinutes(1);
         if (quorum.StartsWith("http", StringComparison.Ordinal))
             options.UseEtcd(quorum);

@@ -96,6 +96,24 @@ public sealed class BoundaryTests : IDisposable
     }
 
     [Fact]
+    public void FirstDebugMessage_ArrivesAlthoughTheProviderIsBusy()
+    {
+        GuardedLoggerFactory loggers = GuardedLoggerFactory.Of(
+            new Logger(line =>
+            {
+                Block();
+                lines.Enqueue(line);
+            })
+        );
+        loggers.CreateLogger("Paxtor.Node").Log(LogLevel.Warning, default, "slow", null, static (s, _) => s);
+        loggers.CreateLogger("Paxtor.Session").Log(LogLevel.Debug, default, "debug", null, static (s, _) => s);
+
+        open.SetResult();
+        loggers.Flush(Wait.Limit);
+        Assert.Equal(["slow", "debug"], lines);
+    }
+
+    [Fact]
     public void SlowReceiver_IsWaitedFor_OnlyWithinItsShare()
     {
         SteppedClock clock = new();

@@ -55,6 +55,8 @@ internal sealed class Oversized(int bytes)
             Name = $"{name}@localhost",
             Listen = listen,
             Durability = DurabilityMode.Memory,
+            RequestTimeout = TimeSpan.FromSeconds(30),
+            Processes = { CallTimeout = Patience },
             SessionTimeToLive = 2 * Patience,
         };
         options.Quorum.Add(quorum);
