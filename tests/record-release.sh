@@ -22,4 +22,4 @@ tests/Default/Guards/Formats/write-fixtures.sh "$commit"
 echo "$commit # $version" >>tests/releases.txt
 # The first run writes each missing records.txt, and fails for that reason.
 ./test.sh Guards -class '*.RecordTests' >/dev/null || true
-./test.sh Formats Api Surface
+./test.sh Formats Api Surface --full

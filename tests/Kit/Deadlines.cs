@@ -12,6 +12,7 @@ public static class Deadlines
     /// <summary>
     /// Lets requests, calls, the session and the timeouts that derive from them outlast the stalls of a busy machine.
     /// </summary>
+    /// <remarks>A test of handovers must also raise <see cref="PaxtorOptions.StopTimeout"/>.</remarks>
     public static PaxtorOptions Patient(this PaxtorOptions options)
     {
         options.RequestTimeout = TestOptions.RequestTimeout;

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the default tier of Core and Paxtor on the .NET 11 runtime, then the actor tests compiled for runtime async.
+# Runs the full tier of Core and Paxtor on the .NET 11 runtime, then the actor tests compiled for runtime async.
 # test.sh builds the two programs first. Usage: run.sh [OPTION-OF-XUNIT...]
 set -euo pipefail
 cd "$(dirname "$0")/../.."

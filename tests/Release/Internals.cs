@@ -23,6 +23,7 @@ internal sealed class Internals : IDisposable
         {
             MemoryStream symbols = new(File.ReadAllBytes(Path.ChangeExtension(module.FileName, "pdb")));
             module.ReadSymbols(new PortablePdbReaderProvider().GetSymbolReader(module, symbols));
+            SkipRemovedOptions(module);
             // Only trimmed programs call it. It names every contract, and would take the module initializer with it.
             if (
                 module.GetType("Paxtor.Generated.PaxtorTypes")?.Methods.Single(static m => m.Name == "AddAll") is
@@ -92,6 +93,31 @@ internal sealed class Internals : IDisposable
     {
         release.Dispose();
         today.Dispose();
+    }
+
+    /// <summary>Drops assignments to internal options that no longer exist, so that their tests still run.</summary>
+    private void SkipRemovedOptions(ModuleDefinition module)
+    {
+        foreach (MethodDefinition method in module.GetTypes().SelectMany(static t => t.Methods))
+        {
+            if (!method.HasBody)
+                continue;
+            foreach (Instruction call in method.Body.Instructions.Where(SetsRemovedOption).ToArray())
+            {
+                // Discards the value, and then the options.
+                call.OpCode = OpCodes.Pop;
+                call.Operand = null;
+                method.Body.GetILProcessor().InsertAfter(call, Instruction.Create(OpCodes.Pop));
+            }
+        }
+    }
+
+    private bool SetsRemovedOption(Instruction instruction)
+    {
+        if (instruction.Operand is not MethodReference called || called.DeclaringType.Name != "PaxtorOptions")
+            return false;
+        MethodDefinition method = called.Resolve();
+        return method.IsSetter && !IsPublic(method) && Today(method) is null;
     }
 
     private string[] Tests() =>

@@ -1,7 +1,7 @@
 namespace Paxtor;
 
 /// <summary>Specifies how a lock request behaves while there is no quorum.</summary>
-/// <remarks>The 2 s hold for the default <see cref="PaxtorOptions.RequestTimeout"/>.</remarks>
+/// <remarks>The limit of 2 s assumes the default <see cref="PaxtorOptions.RequestTimeout"/>.</remarks>
 public enum NoQuorum
 {
     /// <summary>The request retries until its timeout. This is the default.</summary>

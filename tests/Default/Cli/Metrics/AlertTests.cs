@@ -40,19 +40,21 @@ public sealed partial class AlertTests
         using (MetricCollector early = new("Paxtor"))
             await Wait.UntilAsync(() => MetricSample.Parse(early.Scrape()).Any(static s => IsOfJob(s, "due_seconds")));
 
-        using MetricCollector late = new("Paxtor");
-        // A scrape queues the zeros, and waits for them too briefly for a busy machine.
-        late.Scrape();
-        Paxtor.Foundation.Boundary.Metric.Flush(Wait.Limit);
-        MetricSample[] first = MetricSample.Parse(late.Scrape());
         string[] counters =
         [
             .. Rules.SelectMany(MetricsOf).Where(static m => m.EndsWith("_total", StringComparison.Ordinal)),
         ];
-        Assert.Empty(counters.Except(first.Select(static s => s.Name)));
+        // A first scrape waits only briefly for the zeros, so on a busy machine it can take several subscribers.
+        MetricSample[] first = await Wait.ForAsync(
+            static () => Task.FromResult(ScrapeAsNewSubscriber()),
+            samples =>
+                samples.Any(static s => IsOfJob(s, "faults_total"))
+                && !counters.Except(samples.Select(static s => s.Name)).Any()
+        );
         Assert.Equal(0, Assert.Single(first, static s => IsOfJob(s, "faults_total")).Value);
 
         // A histogram needs a measurement, and the gauges of a leader or an owner need one to be elected.
+        using MetricCollector late = new("Paxtor");
         await (await quorum.AcquireAsync("write")).DisposeAsync();
         await Wait.ForAsync(
             () => Task.FromResult(string.Join(", ", Missing(MetricSample.Parse(late.Scrape())))),
@@ -94,6 +96,14 @@ public sealed partial class AlertTests
                     .Where(s => s.Name == name && s.Labels["paxtor_cluster_name"] == "one-down")
                     .Select(static s => s.Value),
             ];
+    }
+
+    private static MetricSample[] ScrapeAsNewSubscriber()
+    {
+        // It must not receive the zeros that an earlier scrape has queued.
+        Paxtor.Foundation.Boundary.Metric.Flush(Wait.Limit);
+        using MetricCollector collector = new("Paxtor");
+        return MetricSample.Parse(collector.Scrape());
     }
 
     private static bool IsOfJob(MetricSample sample, string metric) =>

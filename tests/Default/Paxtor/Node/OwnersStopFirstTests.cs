@@ -183,6 +183,7 @@ public sealed class OwnersStopFirstTests
             Quorum = { "single" },
             Durability = DurabilityMode.Memory,
             SessionTimeToLive = TimeSpan.FromMinutes(2),
+            Processes = { CallTimeout = TestOptions.RequestTimeout },
             RequestTimeout = TestOptions.RequestTimeout,
             OnFatal = fatal.SetResult,
         };

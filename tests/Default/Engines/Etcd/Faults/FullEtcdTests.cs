@@ -91,7 +91,7 @@ public sealed class FullEtcdTests
 
     private static Task<PaxtorNode> StartAsync(EtcdCluster etcd, TestLog log, Action<PaxtorOptions>? change = null)
     {
-        PaxtorOptions options = new() { Name = "a@127.0.0.1", SessionTimeToLive = TestOptions.SessionTimeToLive };
+        PaxtorOptions options = new PaxtorOptions { Name = "a@127.0.0.1" }.Patient();
         change?.Invoke(options);
         return PaxtorNode.StartAsync(options.UseEtcd(etcd.Options()), log);
     }

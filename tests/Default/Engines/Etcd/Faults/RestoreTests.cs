@@ -178,6 +178,7 @@ public sealed partial class RestoreTests : IAsyncLifetime
         {
             Name = $"{name}@127.0.0.1",
             SessionTimeToLive = TimeSpan.FromMinutes(10),
+            Processes = { CallTimeout = TestOptions.RequestTimeout },
             RequestTimeout = TestOptions.RequestTimeout,
             StopTimeout = TimeSpan.FromSeconds(1),
             SessionMargin = TimeSpan.FromSeconds(30),

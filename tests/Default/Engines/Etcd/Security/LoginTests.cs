@@ -114,6 +114,7 @@ public sealed class LoginTests
             PaxtorOptions node = new PaxtorOptions { Name = $"n{number}@127.0.0.1", SessionWitness = false }.Patient();
             // The last login waits for the password hashes of all others.
             node.RequestTimeout = TimeSpan.FromMinutes(1);
+            node.Processes.CallTimeout = Wait.Limit;
             node.SessionTimeToLive = TimeSpan.FromMinutes(5);
             return PaxtorNode.StartAsync(node.UseEtcd(options));
         }

@@ -13,7 +13,10 @@ public sealed class LongOutageTests(PostgreSqlServer server) : IClassFixture<Pos
     {
         using FaultyLink link = new(server.Port);
         await using Workload load = new();
-        await load.StartAsync([link.ConnectionString, server.ConnectionString, server.ConnectionString], Brief);
+        await load.StartAsync(
+            [link.ConnectionString, server.ConnectionString, server.ConnectionString],
+            Deadlines.Expiring
+        );
         if (how == "refused")
             link.Refuse();
         else
@@ -33,7 +36,10 @@ public sealed class LongOutageTests(PostgreSqlServer server) : IClassFixture<Pos
     public async Task ServerAway_AllLocksAreLost_AndAllNodesReturn(string how)
     {
         await using Workload load = new();
-        await load.StartAsync([server.ConnectionString, server.ConnectionString, server.ConnectionString], Brief);
+        await load.StartAsync(
+            [server.ConnectionString, server.ConnectionString, server.ConnectionString],
+            Deadlines.Expiring
+        );
         if (how == "paused")
         {
             using (server.Pause())
@@ -47,11 +53,6 @@ public sealed class LongOutageTests(PostgreSqlServer server) : IClassFixture<Pos
         }
 
         await load.CheckAsync();
-    }
-
-    private static void Brief(PaxtorOptions options)
-    {
-        Deadlines.Expiring(options);
     }
 
     private static async Task<string?> HolderAsync(PaxtorNode asked, LockKey key) =>
