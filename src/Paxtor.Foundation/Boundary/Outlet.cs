@@ -40,6 +40,9 @@ internal sealed class Outlet<T>(string name, int capacity, Action<T> deliver, Ti
     /// <summary>The longest wait of <see cref="CatchUp"/>.</summary>
     public TimeSpan Patience { get; } = TimeSpan.FromMilliseconds(50);
 
+    /// <summary>The approximate number of undelivered items.</summary>
+    public long Count => Volatile.Read(ref added) - Volatile.Read(ref delivered);
+
     /// <summary>Queues an item, or returns false if the queue is full.</summary>
     public bool TryAdd(in T item)
     {

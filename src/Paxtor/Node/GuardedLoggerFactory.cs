@@ -83,9 +83,10 @@ internal sealed partial class GuardedLoggerFactory(ILoggerFactory inner) : ILogg
 
     private sealed class Logger(GuardedLoggerFactory factory, ILogger target, bool isOwn, bool isQueued) : ILogger
     {
+        private const int Unknown = -1;
+
         /// <summary>A bit for each enabled level. Cached, since asking a provider may block too.</summary>
-        /// <remarks>All levels pass until the provider has answered. Delivery checks the level again.</remarks>
-        private volatile int levels = -1;
+        private volatile int levels = Unknown;
         private long levelsExpire;
 
         public Logger Bypass(TimeSpan wait)
@@ -109,6 +110,9 @@ internal sealed partial class GuardedLoggerFactory(ILoggerFactory inner) : ILogg
                 factory.queue.CatchUp();
             }
 
+            // Delivery checks the level again. Messages that are probably disabled must leave room for the others.
+            if (levels == Unknown)
+                return logLevel >= LogLevel.Information || factory.queue.Count < Capacity / 10;
             return (levels & (1 << (int)logLevel)) != 0;
         }
 

@@ -114,6 +114,30 @@ public sealed class BoundaryTests : IDisposable
     }
 
     [Fact]
+    public void DisabledMessages_DisplaceNoWarning_WhileTheProviderIsBusy()
+    {
+        GuardedLoggerFactory loggers = GuardedLoggerFactory.Of(
+            new Logger(
+                line =>
+                {
+                    Block();
+                    lines.Enqueue(line);
+                },
+                LogLevel.Information
+            )
+        );
+        loggers.CreateLogger("Paxtor.Node").Log(LogLevel.Warning, default, "slow", null, static (s, _) => s);
+        ILogger locks = loggers.CreateLogger("Paxtor.Locks");
+        for (int i = 0; i < GuardedLoggerFactory.Capacity; i++)
+            locks.Log(LogLevel.Debug, default, "acquired", null, static (s, _) => s);
+        locks.Log(LogLevel.Warning, default, "lost", null, static (s, _) => s);
+
+        open.SetResult();
+        loggers.Flush(Wait.Limit);
+        Assert.Equal(["slow", "lost"], lines);
+    }
+
+    [Fact]
     public void SlowReceiver_IsWaitedFor_OnlyWithinItsShare()
     {
         SteppedClock clock = new();
@@ -229,7 +253,7 @@ public sealed class BoundaryTests : IDisposable
         }
     }
 
-    private sealed class Logger(Action<string> write) : ILoggerFactory, ILogger
+    private sealed class Logger(Action<string> write, LogLevel minimum = LogLevel.Trace) : ILoggerFactory, ILogger
     {
         public ILogger CreateLogger(string categoryName) => this;
 
@@ -238,7 +262,7 @@ public sealed class BoundaryTests : IDisposable
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => null;
 
-        public bool IsEnabled(LogLevel logLevel) => true;
+        public bool IsEnabled(LogLevel logLevel) => logLevel >= minimum;
 
         public void Log<TState>(
             LogLevel logLevel,
