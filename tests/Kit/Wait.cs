@@ -36,6 +36,12 @@ public static class Wait
         return last;
     }
 
+    /// <summary>Repeats an idempotent call of a node with the default timeouts until a quorum answers it.</summary>
+    public static Task<T> ForQuorumAsync<T>(
+        Func<Task<T>> call,
+        [CallerArgumentExpression(nameof(call))] string what = ""
+    ) => RetryAsync(call, static e => e is QuorumUnavailableException, what);
+
     /// <summary>Repeats a call while it fails with an expected error. A time-out shows the last error.</summary>
     public static async Task<T> RetryAsync<T>(
         Func<Task<T>> call,

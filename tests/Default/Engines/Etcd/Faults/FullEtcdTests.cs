@@ -19,7 +19,7 @@ public sealed class FullEtcdTests
     {
         using EtcdCluster etcd = new(1, "http", "--quota-backend-bytes=1");
         TestLog log = new();
-        await using PaxtorNode node = await StartAsync(etcd, log, Deadlines.Hasty);
+        await using PaxtorNode node = await StartAsync(etcd, log);
         await log.UntilAsync(Remedy);
         QuorumUnavailableException failed = await Wait.ForAsync(
             () =>
@@ -89,10 +89,9 @@ public sealed class FullEtcdTests
             new() { Registration = new HealthCheckRegistration("ready", static _ => null!, null, null) };
     }
 
-    private static Task<PaxtorNode> StartAsync(EtcdCluster etcd, TestLog log, Action<PaxtorOptions>? change = null)
+    private static Task<PaxtorNode> StartAsync(EtcdCluster etcd, TestLog log)
     {
-        PaxtorOptions options = new PaxtorOptions { Name = "a@127.0.0.1" }.Patient();
-        change?.Invoke(options);
+        PaxtorOptions options = new() { Name = "a@127.0.0.1", SessionTimeToLive = TestOptions.SessionTimeToLive };
         return PaxtorNode.StartAsync(options.UseEtcd(etcd.Options()), log);
     }
 }

@@ -119,22 +119,34 @@ public sealed class MemberFaultTests(FaultyMembers cluster)
         });
 
     [Fact]
-    public Task AllKilledAndRestarted_EverythingIsStillThere() =>
-        WithStore("disk/", TestOptions.RequestTimeout, async (host, store) =>
+    public Task AllKilledAndRestarted_EverythingIsStillThere() => WithStore("disk/", async (host, store) =>
         {
-            LeaseId lease = new(host.Loop.Random.NextInt64(1, long.MaxValue));
-            await store.GrantLeaseAsync(lease, TimeSpan.FromSeconds(60));
-            long revision = (
-                await store.CommitAsync(Transaction.Of(Operation.Put(Key("a"), "1"u8.ToArray(), lease)))
-            ).Revision;
+            LeaseId lease = await Surely(host, async () =>
+            {
+                LeaseId id = new(host.Loop.Random.NextInt64(1, long.MaxValue));
+                await store.GrantLeaseAsync(id, TimeSpan.FromSeconds(60));
+                return id;
+            });
+            Transaction get = Transaction.Of(Operation.Get(Key("a")));
+            Transaction create = new(
+                [Compare.CreateIs(Key("a"), 0)],
+                [Operation.Put(Key("a"), "1"u8.ToArray(), lease)],
+                []
+            );
+            await Surely(host, () => store.CommitAsync(create).AsTask());
+            KeyValue before = (await Surely(host, () => store.CommitAsync(get).AsTask())).Results[0].First!;
             await host.OffLoop(KillAll);
             await host.UntilQuorum(store, false);
             await host.OffLoop(cluster.StartAll);
             await host.UntilQuorum(store, true);
-            KeyValue item = (await store.CommitAsync(Transaction.Of(Operation.Get(Key("a"))))).Results[0].First!;
-            Assert.Equal((revision, lease), (item.ModRevision, item.Lease));
-            Assert.Equal(TimeSpan.FromSeconds(60), await store.KeepAliveAsync(lease));
-            await store.RevokeLeaseAsync(lease);
+            KeyValue after = (await Surely(host, () => store.CommitAsync(get).AsTask())).Results[0].First!;
+            Assert.Equal((before.ModRevision, lease), (after.ModRevision, after.Lease));
+            Assert.Equal(TimeSpan.FromSeconds(60), await Surely(host, () => store.KeepAliveAsync(lease).AsTask()));
+            await Surely(host, async () =>
+            {
+                await store.RevokeLeaseAsync(lease);
+                return lease;
+            });
         });
 
     [Fact]
@@ -221,13 +233,10 @@ public sealed class MemberFaultTests(FaultyMembers cluster)
         }
     }
 
-    private Task WithStore(string prefix, Func<StoreHost, EtcdStore, Task> body) =>
-        WithStore(prefix, StoreHost.Usual, body);
-
-    private async Task WithStore(string prefix, TimeSpan requestTimeout, Func<StoreHost, EtcdStore, Task> body)
+    private async Task WithStore(string prefix, Func<StoreHost, EtcdStore, Task> body)
     {
         await using StoreHost host = new();
-        EtcdStore store = await host.ConnectAsync(cluster.Options(prefix), requestTimeout);
+        EtcdStore store = await host.ConnectAsync(cluster.Options(prefix), StoreHost.Usual);
         try
         {
             await host.OnLoop(() => body(host, store)).WaitAsync(Wait.Limit);

@@ -92,10 +92,12 @@ public sealed partial class RestoreTests : IAsyncLifetime
     {
         PaxtorNode node = await StartAsync("host", etcd.Options());
         Desk desk = new();
-        Pid? first = await node.Names.Permanent.EnsureStartedAsync("k", ProcessSpec.For<Clerk>(desk.Id));
+        Pid? first = await Wait.ForQuorumAsync(async () =>
+            await node.Names.Permanent.EnsureStartedAsync("k", ProcessSpec.For<Clerk>(desk.Id))
+        );
         await desk.BeganAsync("k", 1);
         await using LockHandle held = await HoldAfterSnapshotAsync(node);
-        await node.Processes.Get<IClerk>(first!.Value).ExitAsync();
+        await node.Processes.Get<IClerk>(first!.Value, Deadlines.PatientCalls).ExitAsync();
         await desk.BeganAsync("k", 2);
         etcd.RestoreSnapshot();
         etcd.StartAll();
@@ -145,20 +147,22 @@ public sealed partial class RestoreTests : IAsyncLifetime
     {
         Match remedy = Match.Empty;
         await Wait.UntilAsync(() => (remedy = Remedy.Match(node.Status.Problem ?? "")).Success);
-        await node.Admin.RaiseTokensAsync(long.Parse(remedy.Groups["above"].Value, CultureInfo.InvariantCulture));
+        long above = long.Parse(remedy.Groups["above"].Value, CultureInfo.InvariantCulture);
+        await Wait.ForQuorumAsync(() => node.Admin.RaiseTokensAsync(above));
     }
 
     private static async Task WriteAsync(PaxtorNode node, int count)
     {
         Transaction put = Transaction.Of(Operation.Put(StoreKey.FromText("other"), new byte[1]));
         for (int i = 0; i < count; i++)
-            await node.OnStoreAsync(store => store.CommitAsync(put));
+            await CommitAsync(node, put);
     }
 
+    private static Task<TransactionResult> CommitAsync(PaxtorNode node, Transaction transaction) =>
+        Wait.ForQuorumAsync(() => node.OnStoreAsync(store => store.CommitAsync(transaction)));
+
     private static Task UntilFloorAsync(PaxtorNode node) =>
-        Wait.UntilAsync(async () =>
-            TokenKeys.Of(await node.OnStoreAsync(static store => store.CommitAsync(TokenKeys.Read))).Floor != 0
-        );
+        Wait.UntilAsync(async () => TokenKeys.Of(await CommitAsync(node, TokenKeys.Read)).Floor != 0);
 
     private static Task UntilSessionAsync(PaxtorNode node) => Wait.UntilAsync(() => node.Status.SessionValid);
 
@@ -178,8 +182,6 @@ public sealed partial class RestoreTests : IAsyncLifetime
         {
             Name = $"{name}@127.0.0.1",
             SessionTimeToLive = TimeSpan.FromMinutes(10),
-            Processes = { CallTimeout = TestOptions.RequestTimeout },
-            RequestTimeout = TestOptions.RequestTimeout,
             StopTimeout = TimeSpan.FromSeconds(1),
             SessionMargin = TimeSpan.FromSeconds(30),
             OnFatal = static e => Console.Error.WriteLine(e),

@@ -115,6 +115,7 @@ public sealed class UnfitAnswerTests(OneMember cluster)
             Engine = engine,
             OnFatal = e => fatal.TrySetException(e),
         };
+        // A request that timed out would throw the same exceptions as one whose answer is rejected.
         await using PaxtorNode node = await PaxtorNode.StartAsync(options.Patient());
         await await Task.WhenAny(fatal.Task, RunAsync()).WaitAsync(Wait.Limit);
 

@@ -13,13 +13,12 @@ public sealed class PausedClientTests(LockMembers cluster)
     public async Task LoopThatStandsStill_TheLossIsToldBeforeAnotherOwns_AndTheNodeRecovers()
     {
         await using EtcdNodes others = new(cluster, "paused/");
-        PaxtorNode other = await others.StartAsync("b");
+        PaxtorNode other = await others.StartAsync("b", Deadlines.Hasty);
         CapturingEngine engine = new(new PaxtorOptions().UseEtcd(cluster.Options("paused/")).Engine!);
         PaxtorOptions options = new()
         {
             Name = "a@127.0.0.1",
             Engine = engine,
-            RequestTimeout = TestOptions.RequestTimeout,
             SessionTimeToLive = TimeSpan.FromSeconds(10),
             SessionMargin = TimeSpan.FromSeconds(5),
         };

@@ -18,9 +18,10 @@ public sealed class LostConnectionTests(PostgreSqlServer server) : IClassFixture
     public async Task OneConnectionLeft_AtTheLimit_DoesAllTheWork(int survivor)
     {
         Account account = await Account.CreateAsync(server);
-        await using EngineNodes nodes = new();
+        await using EngineNodes nodes = EngineNodes.WithDefaultTimeouts();
         PaxtorNode other = await nodes.StartAsync("other", account.AsAdministrator);
-        PaxtorNode node = await nodes.StartAsync("a", account.ConnectionString);
+        // It must not lose its quorum, as it would in a stall of 2 s.
+        PaxtorNode node = await nodes.StartAsync("a", account.ConnectionString, static o => o.Patient());
         int listener = await account.UntilBackendAsync(EngineServer.Listener);
         LockHandle kept = await node.Locks.AcquireAsync("kept", Wait.Limit);
         LockHandle released = await node.Locks.AcquireAsync("k", Wait.Limit);
@@ -31,7 +32,7 @@ public sealed class LostConnectionTests(PostgreSqlServer server) : IClassFixture
         await released.DisposeAsync();
         LockHandle taken = await other.Locks.AcquireAsync("k", TestOptions.RequestTimeout);
         Task<long> waiter = node.PairAsync("k");
-        await Wait.UntilAsync(async () => (await other.Locks.GetQueueAsync("k")).Count == 2);
+        await Wait.UntilAsync(async () => (await Wait.ForQuorumAsync(() => other.Locks.GetQueueAsync("k"))).Count == 2);
         await taken.DisposeAsync();
         await waiter;
         await nodes.LogOf(node).UntilAsync("no free connection");
@@ -47,7 +48,7 @@ public sealed class LostConnectionTests(PostgreSqlServer server) : IClassFixture
     {
         Account account = await Account.CreateAsync(server);
         await account.AlterAsync("CONNECTION LIMIT 1");
-        await using EngineNodes nodes = new();
+        await using EngineNodes nodes = EngineNodes.WithDefaultTimeouts();
         PaxtorNode node = await nodes.StartAsync("a", account.ConnectionString, Deadlines.Expiring);
         LockHandle kept = await node.Locks.AcquireAsync("kept", TestOptions.RequestTimeout);
         Task renewed = UntilRenewedAsync(account, kept);
@@ -67,7 +68,7 @@ public sealed class LostConnectionTests(PostgreSqlServer server) : IClassFixture
     public async Task SilentConnection_CostsNoSession()
     {
         Account account = await Account.CreateAsync(server);
-        await using EngineNodes nodes = new();
+        await using EngineNodes nodes = EngineNodes.WithDefaultTimeouts();
         PaxtorNode node = await nodes.StartAsync("a", account.ConnectionString, Deadlines.Expiring);
         await account.UntilBackendAsync(EngineServer.Listener);
         LockHandle kept = await node.Locks.AcquireAsync("kept", Wait.Limit);
@@ -97,7 +98,7 @@ public sealed class LostConnectionTests(PostgreSqlServer server) : IClassFixture
     public async Task NodeThatCannotWrite_GivesUpItsSession(string error)
     {
         Account account = await Account.CreateAsync(server);
-        await using EngineNodes nodes = new();
+        await using EngineNodes nodes = EngineNodes.WithDefaultTimeouts();
         PaxtorNode other = await nodes.StartAsync("other", account.AsAdministrator);
         PaxtorNode node = await nodes.StartAsync("a", account.ConnectionString, Deadlines.Expiring);
         LockHandle held = await node.Locks.AcquireAsync("k", Wait.Limit);
@@ -124,13 +125,9 @@ public sealed class LostConnectionTests(PostgreSqlServer server) : IClassFixture
         await using PgBouncer pooler = new(server.Port);
         await pooler.StartAsync();
         string crowded = EngineServer.At(pooler.Port, database);
-        await using EngineNodes nodes = new();
+        await using EngineNodes nodes = EngineNodes.WithDefaultTimeouts();
         PaxtorNode apart = await nodes.StartAsync("apart", pooler.ConnectionString);
-        PaxtorNode node = await nodes.StartAsync("a", crowded, static options =>
-        {
-            Deadlines.Hasty(options);
-            Deadlines.Expiring(options);
-        });
+        PaxtorNode node = await nodes.StartAsync("a", crowded, Deadlines.Expiring);
         LockHandle held = await node.Locks.AcquireAsync("k", Wait.Limit);
         NpgsqlConnection[] requests =
         [
@@ -167,7 +164,7 @@ public sealed class LostConnectionTests(PostgreSqlServer server) : IClassFixture
         listener.SetMeasurementEventCallback<double>((i, value, _, _) => seen[(i.Name, Math.Sign(value))] = true);
         listener.Start();
         Account account = await Account.CreateAsync(server);
-        await using EngineNodes nodes = new();
+        await using EngineNodes nodes = EngineNodes.WithDefaultTimeouts();
         await (await nodes.StartAsync("a", account.ConnectionString)).PairAsync("k");
         await account.TerminateAsync();
 

@@ -26,7 +26,7 @@ public sealed class SilentHostTests(PostgreSqlServer server) : IClassFixture<Pos
         Account account = await Account.CreateAsync(server);
         string hosts = Hosts(account, ((IPEndPoint)deaf.LocalEndpoint).Port, mute.Port, server.Port);
         await using NpgsqlDataSource source = NpgsqlDataSource.Create(hosts);
-        await using EngineNodes nodes = new();
+        await using EngineNodes nodes = EngineNodes.WithDefaultTimeouts();
         PostgreSqlEngineOptions engine = isDataSource
             ? new() { DataSource = source }
             : new() { ConnectionString = hosts };
@@ -41,12 +41,12 @@ public sealed class SilentHostTests(PostgreSqlServer server) : IClassFixture<Pos
         using PostgreSqlServer standby = server.StartStandby();
         using FaultyLink toPrimary = new(server.Port);
         using FaultyLink toStandby = new(standby.Port);
-        await using EngineNodes nodes = new();
-        PaxtorNode node = await nodes.StartAsync("a", Hosts(account, toStandby.Port, toPrimary.Port), static options =>
-        {
-            Deadlines.Hasty(options);
-            Deadlines.Expiring(options);
-        });
+        await using EngineNodes nodes = EngineNodes.WithDefaultTimeouts();
+        PaxtorNode node = await nodes.StartAsync(
+            "a",
+            Hosts(account, toStandby.Port, toPrimary.Port),
+            Deadlines.Expiring
+        );
         long token = await node.PairAsync("k");
         await account.UntilBackendAsync(EngineServer.Listener);
         await standby.CatchUpAsync(server);
@@ -62,7 +62,7 @@ public sealed class SilentHostTests(PostgreSqlServer server) : IClassFixture<Pos
     [Fact]
     public async Task RefusalOfOneHost_IsNamed_BesideOneThatIsDown()
     {
-        await using EngineNodes nodes = new();
+        await using EngineNodes nodes = EngineNodes.WithDefaultTimeouts();
         PaxtorNode node = await nodes.StartAsync(
             "a",
             Hosts(new Account(server, "nobody", "postgres"), OwnPorts.Take(), server.Port)

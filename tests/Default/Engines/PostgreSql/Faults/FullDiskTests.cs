@@ -52,7 +52,8 @@ public sealed class FullDiskTests : IAsyncLifetime
         await server.ExecuteAsync($"CREATE TABLESPACE small LOCATION '{Disk}/data'");
         string database = EngineServer.At(server.Port, await server.CreateDatabaseAsync("TABLESPACE small"));
         await using Workload load = new();
-        await load.StartAsync([database, database]);
+        // Each write must fail with the server's error, and not with a timeout.
+        await load.StartAsync([database, database], static o => o.Patient());
         PaxtorNode node = load.Nodes[0];
         Fill();
 

@@ -6,7 +6,7 @@ namespace Paxtor.PostgreSql.Tests.Faults;
 /// <summary>Tests a database that loses commits, among them the grant of a lock that is still held.</summary>
 public abstract class HistoryTests : IAsyncDisposable
 {
-    private readonly EngineNodes nodes = new();
+    private readonly EngineNodes nodes = EngineNodes.WithDefaultTimeouts();
     private readonly LockOracle oracle = new();
     private readonly Stack<IDisposable> parts = [];
     private LockHandle? former;
@@ -135,11 +135,7 @@ public abstract class HistoryTests : IAsyncDisposable
 
     protected async Task CutOffOwnerAsync(int times = 1)
     {
-        PaxtorNode owner = await nodes.StartAsync("owner", Link.ConnectionString, options =>
-        {
-            Lives(12)(options);
-            Deadlines.Hasty(options);
-        });
+        PaxtorNode owner = await nodes.StartAsync("owner", Link.ConnectionString, Lives(12));
         await owner.UntilSessionAsync();
         await SnapshotAsync();
         for (int i = 0; i < times; i++)

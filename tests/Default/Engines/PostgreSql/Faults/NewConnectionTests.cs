@@ -15,7 +15,7 @@ public sealed class NewConnectionTests(PostgreSqlServer server) : IClassFixture<
     public async Task History_IsNotCheckedOnAnOldConnection_WhichMayLeadToAFormerPrimary()
     {
         using FaultyLink link = new(server.Port);
-        await using EngineNodes nodes = new();
+        await using EngineNodes nodes = EngineNodes.WithDefaultTimeouts();
         await StartAsync(nodes, new() { ConnectionString = link.ConnectionString });
         await server.UntilConnectedAsync();
         using PostgreSqlServer next = PostgreSqlServer.CopyOf(server.Port);
@@ -42,7 +42,7 @@ public sealed class NewConnectionTests(PostgreSqlServer server) : IClassFixture<
         )
             .UsePasswordProvider(static _ => throw new NotSupportedException(), static (_, _) => new("token"))
             .Build();
-        await using EngineNodes nodes = new();
+        await using EngineNodes nodes = EngineNodes.WithDefaultTimeouts();
 
         Assert.True((await StartAsync(nodes, new() { DataSource = source })).Status.SessionValid);
     }
@@ -53,7 +53,7 @@ public sealed class NewConnectionTests(PostgreSqlServer server) : IClassFixture<
         await using NpgsqlDataSource source = NpgsqlDataSource.Create(
             $"Host=127.0.0.1:{server.Port},127.0.0.1:{OwnPorts.Take()};Username=postgres;Host Recheck Seconds=3600"
         );
-        await using EngineNodes nodes = new();
+        await using EngineNodes nodes = EngineNodes.WithDefaultTimeouts();
         PaxtorNode node = await StartAsync(nodes, new() { DataSource = source });
         long before = await node.PairAsync("k");
         server.Kill();
@@ -72,7 +72,7 @@ public sealed class NewConnectionTests(PostgreSqlServer server) : IClassFixture<
     public async Task Server_ThatAcceptsConnectionsAndFailsCalls_IsNotFlooded()
     {
         using FaultyLink link = new(server.Port);
-        await using EngineNodes nodes = new();
+        await using EngineNodes nodes = EngineNodes.WithDefaultTimeouts();
         await StartAsync(nodes, new() { ConnectionString = link.ConnectionString });
         (long begun, int before) = (Stopwatch.GetTimestamp(), link.Accepted);
         await server.ExecuteAsync(

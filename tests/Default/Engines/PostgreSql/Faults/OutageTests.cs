@@ -103,6 +103,7 @@ public sealed class OutageTests(PostgreSqlServer server) : IClassFixture<Postgre
     {
         string database = await server.CreateDatabaseAsync();
         using FaultyLink link = new(server.Port);
+        // With long timeouts, so that it is the closed connection that fails the write.
         await using EngineNodes nodes = new();
         PaxtorNode node = await nodes.StartAsync("a", EngineServer.At(link.Port, database));
         await node.PairAsync("k");

@@ -32,14 +32,17 @@ public sealed class PausedClientTests(PostgreSqlServer server)
     {
         string database = await server.CreateDatabaseAsync();
         using FaultyLink link = new(server.Port);
-        await using EngineNodes nodes = new();
+        await using EngineNodes nodes = EngineNodes.WithDefaultTimeouts();
         PaxtorNode other = await nodes.StartAsync("other", EngineServer.At(server.Port, database));
-        PaxtorNode stalled = await nodes.StartAsync("stalled", EngineServer.At(link.Port, database));
+        // It stands for a paused process, which would not time out and close its connection.
+        PaxtorNode stalled = await nodes.StartAsync("stalled", EngineServer.At(link.Port, database), static o =>
+            o.Patient()
+        );
         await Task.WhenAll(other.PairAsync("k"), stalled.PairAsync("k"));
         Transaction put = Transaction.Of(
             Operation.Put(StoreKey.FromText("large"), RandomNumberGenerator.GetBytes(1 << 20))
         );
-        await other.OnStoreAsync(store => store.CommitAsync(put));
+        await stalled.OnStoreAsync(store => store.CommitAsync(put));
 
         Task frozen = link.FreezeAsync(Marker, withheld);
         await stalled.OnStoreAsync(store => new ValueTask<Task[]>([

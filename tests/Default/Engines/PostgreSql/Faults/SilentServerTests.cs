@@ -77,7 +77,7 @@ public sealed class SilentServerTests
         using FaultyLink other = new(server.Port, new IPEndPoint(IPAddress.Parse("127.0.0.2"), own.Port));
         await using NpgsqlConnection toOwn = await OpenAsync(own.ConnectionString);
         await using NpgsqlConnection toOther = await OpenAsync($"{own.ConnectionString};Host=127.0.0.2");
-        await using EngineNodes nodes = new();
+        await using EngineNodes nodes = EngineNodes.WithDefaultTimeouts();
         PaxtorNode node = await nodes.StartAsync("a", $"{own.ConnectionString};Host={hosts}", ShortenSession);
         LockHandle held = (await node.Locks.LockAsync("k", FailFast)).Handle!;
 
@@ -98,7 +98,7 @@ public sealed class SilentServerTests
         using PostgreSqlServer server = new();
         await server.ExecuteAsync("CREATE ROLE node LOGIN SUPERUSER");
         await using NpgsqlConnection request = await OpenAsync(server.ConnectionString);
-        await using EngineNodes nodes = new();
+        await using EngineNodes nodes = EngineNodes.WithDefaultTimeouts();
         TaskCompletionSource terminated = new();
         PaxtorNode node = await nodes.StartAsync("a", $"{server.ConnectionString};Username=node", options =>
         {

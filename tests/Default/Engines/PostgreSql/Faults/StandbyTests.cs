@@ -15,7 +15,7 @@ public sealed class StandbyTests : IDisposable
     [Trait("Run", "Long")]
     public async Task Standby_IsRefused_AndAListOfHostsFindsThePrimary()
     {
-        await using EngineNodes nodes = new();
+        await using EngineNodes nodes = EngineNodes.WithDefaultTimeouts();
         PaxtorNode owner = await nodes.StartAsync("owner", primary.ConnectionString);
         LockHandle held = await owner.Locks.AcquireAsync("k", Wait.Limit);
         using PostgreSqlServer standby = primary.StartStandby();
@@ -27,7 +27,7 @@ public sealed class StandbyTests : IDisposable
 
         PaxtorNode listed = await nodes.StartAsync("listed", Both(standby, primary));
         Assert.True(await listed.PairAsync("another") > held.Token);
-        Assert.Equal(held.Pid, await listed.Locks.WhereIsAsync("k"));
+        Assert.Equal(held.Pid, await Wait.ForQuorumAsync(() => listed.Locks.WhereIsAsync("k")));
         Assert.True(held.IsHeld);
     }
 
@@ -54,7 +54,7 @@ public sealed class StandbyTests : IDisposable
     public async Task WaitForAMissingSynchronousStandby_ThatIsInterrupted_AcknowledgesNothing(string how)
     {
         await primary.ExecuteAsync("ALTER ROLE postgres SET client_min_messages = error");
-        await using EngineNodes nodes = new();
+        await using EngineNodes nodes = EngineNodes.WithDefaultTimeouts();
         PaxtorNode node = await nodes.StartAsync("a", primary.ConnectionString);
         await node.PairAsync("k");
         await primary.LoseStandbyAsync();

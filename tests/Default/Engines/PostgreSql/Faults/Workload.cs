@@ -34,7 +34,7 @@ internal sealed class Workload : IAsyncDisposable
     /// <summary>The pause of each worker between rounds. Without it, a test would use all processors while it waits.</summary>
     private static readonly TimeSpan Pace = TimeSpan.FromMilliseconds(TestOptions.Scale(40, 5));
 
-    private readonly EngineNodes started = new();
+    private readonly EngineNodes started = EngineNodes.WithDefaultTimeouts();
     private readonly List<PaxtorNode> nodes = [];
     private readonly List<LockHandle> kept = [];
     private readonly List<Worker> workers = [];
@@ -58,7 +58,6 @@ internal sealed class Workload : IAsyncDisposable
         {
             PaxtorNode node = await started.StartAsync($"n{nodes.Count}", connectionString, options =>
             {
-                Deadlines.Hasty(options);
                 options.Cluster = cluster;
                 options.Listen = "127.0.0.1:0";
                 options.Processes.Add<Tally>();

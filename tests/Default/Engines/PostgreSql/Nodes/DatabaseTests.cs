@@ -55,7 +55,7 @@ public sealed class DatabaseTests(PostgreSqlServer server) : IClassFixture<Postg
             await pooler.StartAsync();
         string unusual = EngineServer.At(isPooled ? pooler.Port : server.Port, database);
         await using Workload load = new();
-        await load.StartAsync([unusual, unusual, unusual]);
+        await load.StartAsync([unusual, unusual, unusual], static o => o.Patient());
 
         // Under this isolation, a write that has waited for another would fail.
         WriteOracle writes = new("contended/");
@@ -78,7 +78,7 @@ public sealed class DatabaseTests(PostgreSqlServer server) : IClassFixture<Postg
         await server.ExecuteAsync(database, PostgreSqlEngineScript.Create());
         await server.ExecuteAsync($"ALTER DATABASE {database} SET statement_timeout = 300");
         await using Workload load = new();
-        await load.StartAsync([hasty, hasty]);
+        await load.StartAsync([hasty, hasty], static o => o.Patient());
         await using (NpgsqlConnection admin = new($"{hasty};Pooling=false;Options=-c statement_timeout=0"))
         {
             await admin.OpenAsync();

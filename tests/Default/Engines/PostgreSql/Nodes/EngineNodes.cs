@@ -5,6 +5,10 @@ internal sealed class EngineNodes : IAsyncDisposable
 {
     private readonly Lock gate = new();
     private readonly List<(PaxtorNode Node, TestLog Log)> nodes = [];
+    private bool hasDefaultTimeouts;
+
+    /// <summary>For fault tests. The session still outlasts a server's restart, unless a test shortens it.</summary>
+    public static EngineNodes WithDefaultTimeouts() => new() { hasDefaultTimeouts = true };
 
     public Task<PaxtorNode> StartAsync(string name, string connectionString, Action<PaxtorOptions>? change = null) =>
         StartAsync(name, new PostgreSqlEngineOptions { ConnectionString = connectionString }, change);
@@ -20,6 +24,8 @@ internal sealed class EngineNodes : IAsyncDisposable
             Name = $"{name}@127.0.0.1",
             OnFatal = static e => Console.Error.WriteLine(e),
         }.Patient();
+        if (hasDefaultTimeouts)
+            Deadlines.Hasty(options);
         change?.Invoke(options);
         TestLog log = new();
         PaxtorNode node = await PaxtorNode.StartAsync(options.UsePostgreSql(engine), log);
