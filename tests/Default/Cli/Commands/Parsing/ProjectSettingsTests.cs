@@ -73,6 +73,15 @@ public sealed class ProjectSettingsTests : IDisposable
         await ExpectAsync(0, $"paxtor locks '{string.Join("' '", engine.Arguments)}'", "No locks");
     }
 
+    [Fact]
+    [Trait("Run", "Full")]
+    public async Task SecretFile_ThatABlankVariableHides_IsNotTakenForTheSecret()
+    {
+        await using AnyEngine engine = await AnyEngine.StartAsync(EngineKind.Quorum);
+        Write("appsettings.json", $$"""{ "Paxtor:Quorum": "{{engine.Address}}", "Paxtor:SecretFile": "shop.key" }""");
+        await ExpectAsync(0, "PAXTOR_SECRET_FILE=' ' paxtor locks", "No locks");
+    }
+
     [Theory]
     [Trait("Run", "Full")]
     [InlineData("{}", "paxtor locks", "PAXTOR_QUORUM")]

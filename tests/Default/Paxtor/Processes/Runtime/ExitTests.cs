@@ -1,3 +1,5 @@
+using Paxtor.Processes;
+
 namespace Paxtor.Tests.Processes;
 
 public sealed class ExitTests
@@ -146,6 +148,30 @@ public sealed class ExitTests
         await probe.StartTimerAsync(TimeSpan.Zero, TimeSpan.FromMilliseconds(1), "tick");
         await board.Saw(static l => l.Count(static x => x == "tick") > 3, "four ticks");
         Assert.Equal(["once"], board.Lines.Where(static l => l is "once" or "never"));
+    }
+
+    [Fact]
+    [Trait("Run", "Full")]
+    public async Task Timers_DisposedOfByAnotherThreadDuringTheExit_DoNotFailTheNode()
+    {
+        TaskCompletionSource fatal = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using TestNode node = await TestNode.StartAsync(o => o.OnFatal = e => fatal.TrySetException(e));
+        for (int round = 0; round < 20; round++)
+        {
+            (Pid pid, _) = await node.ProbeAsync(new Board());
+            ProcessCell cell = node.Runtime.Find(pid)!;
+            Stack<ProcessTimer> timers = [];
+            while (timers.Count < 20_000)
+                timers.Push(ProcessTimer.Start(cell, static () => default, Timeout.InfiniteTimeSpan, null, false));
+            Task<ExitReason> ended = node.EndOf(pid);
+
+            node.Processes.Exit(pid, ExitReason.Shutdown);
+            foreach (ProcessTimer timer in timers)
+                timer.Dispose();
+
+            await await Task.WhenAny(fatal.Task, ended);
+            Assert.Equal(ExitReason.Shutdown, await ended);
+        }
     }
 
     [Fact]
