@@ -26,8 +26,8 @@ public interface ICoordinationStore : IAsyncDisposable
 
     /// <summary>Whether this node can reach a quorum, as far as it knows.</summary>
     /// <remarks>
-    /// Becomes false within 2 s of losing the quorum, and true with the next response from a quorum. While it is false,
-    /// requests are likely to fail with <see cref="NoQuorumException"/>.
+    /// Becomes false within 2 s of losing the quorum by default, and true with the next response from a quorum. While
+    /// it is false, requests are likely to fail with <see cref="NoQuorumException"/>.
     /// </remarks>
     bool HasQuorum { get; }
 

@@ -8,8 +8,8 @@ namespace Paxtor.DistributedLock;
 /// <c>HandleLostToken</c> is always available, at no extra cost. A handle that is not disposed is released about 30 s
 /// after it is garbage-collected.</para>
 /// <para>Null from <c>TryAcquire</c> means that the lock is in use. Without a quorum it throws
-/// <see cref="QuorumUnavailableException"/> after its timeout. With a timeout of zero that takes up to 2 s at first,
-/// and no time once the loss is known. <c>Acquire</c> waits for a quorum until its timeout.</para>
+/// <see cref="QuorumUnavailableException"/> after its timeout. With a timeout of zero that takes up to 2 s (by default)
+/// at first, and no time once the loss is known. <c>Acquire</c> waits for a quorum until its timeout.</para>
 /// <para>Synchronous calls complete even if the thread pool is starved. <c>AcquireAllLocks</c> acquires one lock at a
 /// time, so use the same order everywhere.</para>
 /// </remarks>

@@ -115,7 +115,7 @@ module Paxtor =
 
     /// <summary>
     /// Acquires the lock if it is free. Never waits, and never queues. Without a quorum, returns <c>NoQuorum</c> within
-    /// 2 s.
+    /// 2 s by default.
     /// </summary>
     /// <param name="key">The key.</param>
     /// <param name="locks">The <c>ILocks</c> of a node or an actor.</param>

@@ -8,12 +8,11 @@ namespace Paxtor.Foundation.Time;
 internal sealed class NodeTimeouts
 {
     public static readonly TimeSpan DefaultRequestTimeout = TimeSpan.FromMilliseconds(1_800);
+    public static readonly TimeSpan DefaultCallTimeout = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan DefaultStopTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>The stall that the default session survives, rounded up from 5.7 s.</summary>
     private static readonly TimeSpan DefaultSurvivedStall = TimeSpan.FromSeconds(6);
-
-    private static readonly TimeSpan DefaultCallTimeout = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan DefaultStopTimeout = TimeSpan.FromSeconds(5);
 
     private readonly TimeSpan extension;
     private readonly TimeSpan shutdownExtension;

@@ -21,8 +21,10 @@ internal sealed class NodeAttacher(
         if (options.Node is null)
             throw new PoolException(
                 admissions.Term > 0
-                    ? $"{node} cannot be attached: the master that started the pool {options.Name} is lost, and only that could reach the application's cluster."
-                    : $"{node} cannot be attached: the pool {options.Name} was started without a node of the application's cluster (PoolOptions.Node)."
+                    ? $"{node} cannot be attached: the master that started the pool {options.Name} is lost, "
+                        + "and only that could reach the application's cluster."
+                    : $"{node} cannot be attached: the pool {options.Name} was started without a node "
+                        + "of the application's cluster (PoolOptions.Node)."
             );
         if (!Pid.IsNodeName(node))
             throw new PoolException($"'{node}' is not a valid node name: expected name@host.");
@@ -68,7 +70,8 @@ internal sealed class NodeAttacher(
         catch (ContractException e)
         {
             throw new PoolException(
-                $"{node} cannot be attached: it was started without AddPaxtorPoolMember or PaxtorOptions.AddPoolMember.",
+                $"{node} cannot be attached: it was started without AddPaxtorPoolMember "
+                    + "or PaxtorOptions.AddPoolMember.",
                 e
             );
         }

@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Time;
 
 namespace Paxtor.Quorum.Client;
 
@@ -9,7 +10,7 @@ internal sealed record QuorumStoreOptions
     /// The time-out of a request, including the wait for a voter and all repeats. Default 1.8 s, so that the code above
     /// the store can answer its caller within 2 s.
     /// </summary>
-    public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromMilliseconds(1_800);
+    public TimeSpan RequestTimeout { get; init; } = NodeTimeouts.DefaultRequestTimeout;
 
     /// <summary>The interval at which deadlines are checked. Default 100 ms.</summary>
     public TimeSpan SweepInterval { get; init; } = TimeSpan.FromMilliseconds(100);

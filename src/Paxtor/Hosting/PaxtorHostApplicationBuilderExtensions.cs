@@ -34,9 +34,9 @@ public static class PaxtorHostApplicationBuilderExtensions
     /// <para>If the application starves the thread pool, the node keeps its session, locks and vote, and still
     /// completes a blocked lock request. Code after an <c>await</c>, actors, singletons, and the node's startup and
     /// shutdown need the pool. So do connections between nodes on Windows, where starvation for longer than the TTL
-    /// loses the session on the embedded quorum. A node counts as starved from when a work item has waited about 2 s
-    /// until one waits less than about 1 s; meanwhile, other nodes are preferred for new actors, singletons and job
-    /// runs.</para>
+    /// loses the session on the embedded quorum. By default, a node counts as starved from when a work item has waited
+    /// about 2 s until one waits less than about 1 s; meanwhile, other nodes are preferred for new actors, singletons
+    /// and job runs.</para>
     /// <para>In Development, a one-node cluster without <c>Listen</c> or a credential opens a loopback port for the
     /// <c>paxtor</c> command. The port and its secret are in the owner-only file <c>endpoint</c> of the data directory,
     /// which on Windows inherits the folder's rights. Under <c>dotnet ef</c>, a request goes to the real

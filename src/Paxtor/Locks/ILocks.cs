@@ -33,8 +33,8 @@ public interface ILocks
     /// <param name="key">The key of the lock.</param>
     /// <param name="options">The options; null for the defaults.</param>
     /// <param name="cancellationToken">
-    /// Cancels the wait. The call completes when the request has left the queue, or after 1 s if the quorum does not
-    /// respond. A cancelled request is never granted the lock.
+    /// Cancels the wait. The call completes when the request has left the queue, or by default after 1 s if the quorum
+    /// does not respond. A cancelled request is never granted the lock.
     /// </param>
     /// <returns>
     /// <see cref="LockStatus.Acquired"/> with the handle; <see cref="LockStatus.Held"/>, only if the request does not

@@ -41,7 +41,8 @@ public sealed record LockOptions
     /// <remarks>
     /// <para>Even with a shorter timeout, a request waits up to 2 s for its first response, so that the exception can
     /// report whether there is a quorum. A queued request takes up to 1 s more to leave the queue, and acquires the
-    /// lock if its turn comes meanwhile.</para>
+    /// lock if its turn comes meanwhile. Both times assume the default
+    /// <see cref="PaxtorOptions.RequestTimeout"/>.</para>
     /// <para>During a burst, requests queue inside the node. That time does not count while the store keeps
     /// responding.</para>
     /// </remarks>

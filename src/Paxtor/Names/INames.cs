@@ -24,9 +24,9 @@ namespace Paxtor;
 /// is removed, or a shutdown runs out of time. A message is also lost if the actor is not activated within the call
 /// timeout; a sender that awaits it gets an exception instead.</para>
 /// <para>A graceful shutdown hands each actor to a node that can read its state, preferably one that has its methods.
-/// If none of up to three nodes accepts it within 2 s, its key is released until the next call or, for a permanent
-/// actor, the restart. After its actors have exited, the node spends up to a quarter of <c>Paxtor:StopTimeout</c>
-/// forwarding one-way messages.</para>
+/// If none of up to three nodes accepts it within 2 s (by default), its key is released until the next call or, for a
+/// permanent actor, the restart. After its actors have exited, the node spends up to a quarter of
+/// <c>Paxtor:StopTimeout</c> forwarding one-way messages.</para>
 /// </remarks>
 /// <example>
 /// <code>

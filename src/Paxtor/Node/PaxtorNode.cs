@@ -191,8 +191,9 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// </summary>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <remarks>
-    /// A status is at most about 500 ms old, or 1 s with etcd. An etcd member that is down delays the call by up to
-    /// 2 s, and a slow first read of the member list by up to 10 s. The result is empty before the node has started.
+    /// A status is at most about 500 ms old, or 1 s with etcd. By default, an etcd member that is down delays the call
+    /// by up to 2 s, and a slow first read of the member list by up to 10 s. The result is empty before the node has
+    /// started.
     /// </remarks>
     public Task<IReadOnlyList<PaxtorVoterStatus>> GetVotersAsync(CancellationToken cancellationToken = default) =>
         Runtime is { } node && (node.Engine as IVoterReader ?? node.Store as IVoterReader) is { } voters

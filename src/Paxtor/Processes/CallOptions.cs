@@ -1,3 +1,5 @@
+using Paxtor.Foundation.Time;
+
 namespace Paxtor;
 
 /// <summary>
@@ -17,5 +19,5 @@ public sealed record CallOptions
     /// method may have run, or may still run. A call that times out in the mailbox is skipped; a remote one only if its
     /// method takes a <see cref="CancellationToken"/>.
     /// </remarks>
-    public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(5);
+    public TimeSpan Timeout { get; init; } = NodeTimeouts.DefaultCallTimeout;
 }

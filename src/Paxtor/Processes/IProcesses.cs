@@ -11,8 +11,8 @@ namespace Paxtor;
 /// <para>If the connection to a node breaks or is silent for 6 s, calls that it may have read and open streams throw
 /// <c>CallInterruptedException</c>, and their methods' tokens are cancelled. Links and monitors report
 /// <c>NoConnection</c> on both sides, so linked actors exit even if the node was only paused. A call to a pid on an
-/// unreachable node throws <c>NodeUnreachableException</c> within 3 s. A node that shuts down gracefully completes
-/// running calls, but interrupts streams.</para>
+/// unreachable node throws <c>NodeUnreachableException</c> within 3 s by default. A node that shuts down gracefully
+/// completes running calls, but interrupts streams.</para>
 /// </remarks>
 /// <example>
 /// <code>

@@ -181,12 +181,16 @@ public abstract class ProcessContext
     /// This is not a virtual actor, or its class does not implement <see cref="IReminderHandler"/>.
     /// </exception>
     /// <exception cref="LimitReachedException">The actor's record or the store is full.</exception>
-    /// <exception cref="QuorumUnavailableException">There was no quorum for 2 s. Nothing has changed.</exception>
+    /// <exception cref="QuorumUnavailableException">
+    /// There was no quorum for 2 s (by default). Nothing has changed.
+    /// </exception>
     public abstract ValueTask RemindAsync(string name, Schedule schedule);
 
     /// <summary>Removes a reminder. Nothing happens if there is none with this name.</summary>
     /// <param name="name">The name of the reminder.</param>
-    /// <exception cref="QuorumUnavailableException">There was no quorum for 2 s. Nothing has changed.</exception>
+    /// <exception cref="QuorumUnavailableException">
+    /// There was no quorum for 2 s (by default). Nothing has changed.
+    /// </exception>
     public abstract ValueTask ForgetAsync(string name);
 
     /// <summary>

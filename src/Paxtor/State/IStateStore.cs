@@ -43,7 +43,7 @@ public interface IStateStore
     /// <returns>False if nothing was saved because the stored token or number does not match.</returns>
     /// <exception cref="StateStoreException">The save has definitely failed and cannot commit later.</exception>
     /// <exception cref="Exception">
-    /// The outcome is unknown. Paxtor retries the save for up to 10 s, and then the actor exits.
+    /// The outcome is unknown. Paxtor retries the save for up to 10 s by default, and then the actor exits.
     /// </exception>
     ValueTask<bool> SaveAsync(LockKey name, long token, long number, ReadOnlyMemory<byte> state);
 

@@ -382,7 +382,7 @@ public sealed class PaxtorOptions
     /// </remarks>
     public TimeSpan StopTimeout
     {
-        get => ChosenStopTimeout ?? TimeSpan.FromSeconds(5);
+        get => ChosenStopTimeout ?? NodeTimeouts.DefaultStopTimeout;
         set => ChosenStopTimeout = value;
     }
 

@@ -85,10 +85,12 @@ public sealed class DurableState<T>
     /// outcome unknown. In a <see cref="ProcessAttribute.FullyInterleaved"/> class, use <see cref="UpdateAsync"/>.
     /// </remarks>
     /// <param name="next">The new state.</param>
-    /// <exception cref="QuorumUnavailableException">There was no quorum for 2 s. Nothing is saved.</exception>
+    /// <exception cref="QuorumUnavailableException">
+    /// There was no quorum for 2 s (by default). Nothing is saved.
+    /// </exception>
     /// <exception cref="StateStoreException">
-    /// The <see cref="NameOptions.StateStore"/> has rejected the save for 2 s, or could not be reached. Nothing is
-    /// saved.
+    /// The <see cref="NameOptions.StateStore"/> has rejected the save for 2 s (by default), or could not be reached.
+    /// Nothing is saved.
     /// </exception>
     /// <exception cref="LimitReachedException">
     /// The state is larger than <see cref="NameOptions.MaxStateBytes"/>, or 64 KiB for a singleton, or the store is
@@ -101,8 +103,8 @@ public sealed class DurableState<T>
     /// The node's credential does not allow the save, or the leader runs an older version. Nothing is saved.
     /// </exception>
     /// <exception cref="CallInterruptedException">
-    /// The activation has lost its key, or the outcome is still unknown after 10 s. The actor exits, and its next
-    /// activation reads whichever state was stored.
+    /// The activation has lost its key, or the outcome is still unknown after 10 s (by default). The actor exits, and
+    /// its next activation reads whichever state was stored.
     /// </exception>
     /// <exception cref="InvalidOperationException">
     /// Another save is in progress, or the caller is a stream method or an <see cref="AlwaysInterleaveAttribute"/>

@@ -8,8 +8,11 @@ namespace Paxtor.Node;
 /// <summary>
 /// Reads <c>Listen</c> and <c>Advertise</c>. A template such as Kubernetes' <c>$(POD_IP):4702</c> cannot add brackets
 /// to IPv6 addresses alone, so they are corrected here, to the form that nodes of all versions can dial.
-/// <see cref="CredentialCheck"/> has the transport report other mistakes.
 /// </summary>
+/// <remarks>
+/// The transport has the rules, which <see cref="CredentialCheck"/> applies: <c>Endpoint.TryParse</c> checks the
+/// syntax, and <c>TransportSecurity.CheckEndpoint</c> allows only loopback addresses without a credential.
+/// </remarks>
 internal static class EndpointSetting
 {
     /// <summary>Returns both endpoints, with their defaults.</summary>

@@ -28,8 +28,8 @@ internal sealed class MonitorTable(ProcessCell cell)
         {
             throw new InvalidOperationException(
                 cell.Kind.IsBody
-                    ? $"{cell.Kind.Name} runs a single task and handles no messages, so it cannot monitor other actors: "
-                        + $"await {nameof(IProcesses.WaitForExitAsync)}."
+                    ? $"{cell.Kind.Name} runs a single task and handles no messages, "
+                        + $"so it cannot monitor other actors: await {nameof(IProcesses.WaitForExitAsync)}."
                     : $"{cell.Kind.Name} cannot monitor others: it does not implement {nameof(IDownHandler)}."
             );
         }
