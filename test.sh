@@ -207,8 +207,8 @@ start() {
             ;;
     esac
     case $name in
-        # Hundreds of processes that live for seconds. Optimizing their code again and again costs a third of it all.
-        Cli | Release) command=(env DOTNET_TC_CallCounting=0 "${command[@]}") ;;
+        # Many processes that live for seconds. Optimizing their code again and again costs up to a third of it all.
+        Cli | Guards | Release) command=(env DOTNET_TC_CallCounting=0 "${command[@]}") ;;
         # These only compute, and give way to tests with real deadlines. At 19 they would starve beside other work.
         Bugs | Simulator | Lint) command=(nice -n 5 "${command[@]}") ;;&
         # .NET optimizes no hot loop while new methods keep being called, as they are until the last test.
