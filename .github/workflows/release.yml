@@ -1,3 +1,9 @@
+# One-time setup:
+# - On nuget.org, add a trusted publishing policy for release.yml and the environment "release", whose secret
+#   NUGET_USER names the account.
+# - In the repository, enable Pages from Actions and private vulnerability reporting, and let Actions create pull
+#   requests.
+# - After the first release, make the image and the chart public, and update the manual's installation steps.
 name: release
 
 on:

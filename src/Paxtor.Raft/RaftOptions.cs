@@ -85,7 +85,7 @@ public sealed record RaftOptions
     /// <remarks>
     /// The other followers are spares. After each append they wait for <see cref="RaftNode.ResumeSpares"/>, which the
     /// driver calls shortly after <see cref="RaftNode.SparesPause"/> becomes true, so they sync less often under load.
-    /// A spare that overtakes another follower takes its place.
+    /// A spare that overtakes another follower takes its place, so a follower that stalls delays one commit by a pause.
     /// </remarks>
     public bool PaceSpares { get; init; }
 

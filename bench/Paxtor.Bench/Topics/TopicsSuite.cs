@@ -9,6 +9,10 @@ namespace Paxtor.Bench.Topics;
 /// Measures the deliveries of one topic, and with <c>--peers</c> of one memory stream of Orleans, in alternating rounds
 /// of <c>--seconds</c> each. A lost, repeated or reordered message fails the run.
 /// </summary>
+/// <remarks>
+/// A message has a number and 100 characters, and publishers stay at most 500 messages ahead. Orleans has three silos
+/// and one queue, and delivers up to 100 messages per grain call, which is faster than its default.
+/// </remarks>
 internal sealed class TopicsSuite : ISuite
 {
     public const string Actors = "actors";

@@ -6,7 +6,7 @@ namespace Paxtor.Etcd.Wire;
 /// <remarks>
 /// .NET's HTTP/2 client waits for the thread pool several times in each call, so a starved pool would cost the node its
 /// session. Grpc.Net.Client builds on it, and also reports a refused connection and one that broke after sending alike,
-/// though only the first proves that nothing happened.
+/// though only the first proves that nothing happened, so that a write may be retried. It allocates more per call too.
 /// </remarks>
 /// <param name="address">The member.</param>
 /// <param name="tls">The settings for <c>https://</c>; null for those of the system.</param>

@@ -9,7 +9,8 @@ namespace Paxtor.Transport;
 /// Most peers have the new secret too. So both nodes prove it on a new socket, to which the connection moves, and its
 /// user notices nothing. What cannot be renewed is closed. Both happens to one connection after the other: a voter that
 /// closed all at once would lose its quorum, and a thousand handshakes at once would delay its heartbeats. The
-/// connections of revoked certificates are closed at once.
+/// connections of revoked certificates are closed at once. Moving is preferred because closing a connection can trigger
+/// an election, and breaks the links between actors.
 /// </remarks>
 internal sealed class CredentialSweep
 {

@@ -25,13 +25,15 @@ namespace Paxtor;
 /// <c>paxtor.quorum.request</c>, and <c>paxtor.singleton.start</c>, <c>.stop</c> and <c>.run</c>. An actor message that
 /// is sent in a trace has a span named after its contract and method; activations, timers and reminders have none. If
 /// the nodes listen to that source, <c>Activity.Baggage</c> flows with the message, but OpenTelemetry's
-/// <c>Baggage.Current</c> does not.</para>
+/// <c>Baggage.Current</c> does not. Baggage beyond 64 items or 8,192 characters is omitted, as is a trace state over
+/// 512 characters.</para>
 /// <para>Log providers, meter listeners and span exporters run on separate threads, but a blocked sampler delays your
 /// code. A blocked <c>TaskScheduler</c> that you pass to <c>ContinueWith</c> on a lock request can cost the node its
 /// session, so use <c>await</c>.</para>
 /// <para>A plug-in's <c>AssemblyLoadContext</c> can be collected about 2 s after its node is disposed. It stays loaded
 /// while a node or serializer of the host that has handled its types is alive, and permanently if the host shares its
-/// Paxtor but turns off JSON reflection or dynamic code.</para>
+/// Paxtor but turns off JSON reflection or dynamic code. Load Npgsql in the host, and start no worker pool, since both
+/// keep the context loaded too.</para>
 /// </remarks>
 /// <example>
 /// <code>

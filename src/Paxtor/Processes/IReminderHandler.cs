@@ -21,6 +21,8 @@ namespace Paxtor;
 /// <para>An actor can have about 20,000 reminders. They share a record with its state, so each save rewrites them all.
 /// With more than 16, those handled within a second are recorded together, and a crash can repeat them unless a save
 /// has marked them as handled.</para>
+/// <para>Each reminder takes its name, its cron expression and time zone, and 40 bytes, out of 1 MiB less
+/// <see cref="NameOptions.MaxStateBytes"/>. Up to 16 reminders need no such reserve for the state.</para>
 /// </remarks>
 /// <example>
 /// <code>
@@ -47,7 +49,9 @@ public interface IReminderHandler
     /// <param name="cancellationToken">
     /// Cancelled when the actor must exit. In a graceful shutdown, the handler first has time to finish. If it returns
     /// after the token is cancelled, that counts as throwing <see cref="OperationCanceledException"/>, so the reminder
-    /// is retried. This does not apply if the actor has first called <see cref="ProcessContext.Exit"/>.
+    /// is retried. This does not apply if the actor has first called <see cref="ProcessContext.Exit"/>. To stop early
+    /// for another token, such as <see cref="ProcessContext.Stopping"/>, throw: returning marks the reminder as
+    /// handled.
     /// </param>
     ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken) => OnReminderAsync(reminder);
 

@@ -8,8 +8,9 @@ namespace Paxtor;
 /// and inner exceptions. It appears only as an <see cref="Exception.InnerException"/>.
 /// </summary>
 /// <remarks>
-/// It is used if the original's type is generic or not found, its message needs a missing property, or it exceeds
-/// 1 MiB.
+/// <para>It is used if the original's type is generic or not found, its message needs a missing property, or it exceeds
+/// 1 MiB.</para>
+/// <para>Beyond 256 KiB, 16 levels or 100 exceptions, further inner exceptions are omitted.</para>
 /// </remarks>
 #pragma warning disable CA1032 // Only Paxtor creates it.
 public sealed class RemoteFaultException : Exception

@@ -89,7 +89,8 @@ internal sealed class StoreRoutines : IDisposable
     /// so the reader's own commit flushes the WAL.</item>
     /// <item><see cref="Execute"/> returns nothing until the server has confirmed that final commit.</item>
     /// </list>
-    /// <para>Notifications leave in step 1, which is why a <see cref="ChangeHint"/> only ever triggers a poll.
+    /// <para>Notifications leave in step 1, so that a waiter's poll overlaps the flush. That is why a
+    /// <see cref="ChangeHint"/> only ever triggers a poll.
     /// <c>paxtor_configure</c> overrides a <c>synchronous_commit</c> of <c>off</c> or <c>local</c>.</para>
     /// </remarks>
     public void Commit(Batch batch, long known)

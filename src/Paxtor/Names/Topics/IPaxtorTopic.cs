@@ -20,6 +20,8 @@ namespace Paxtor;
 /// <para>A subscribed actor that cannot start receives its messages once it can. For its other failures, see
 /// <see cref="IPaxtorTopicHandler{T}"/>. If you reload data after a gap, put ids into the messages to tell which of
 /// them the reload includes.</para>
+/// <para>While a subscriber is cut off, its node, or for an actor the topic's node, reports degraded health and logs
+/// the address.</para>
 /// </remarks>
 /// <example>
 /// <code>

@@ -106,8 +106,9 @@ public sealed class PaxtorOptions
     /// node inherits <c>Paxtor:Strict</c>.
     /// </summary>
     /// <remarks>
-    /// Examples are an ignored or ambiguous setting, and an actor or singleton whose constructor needs a missing
-    /// service.
+    /// Examples are unknown keys under <c>Processes</c>, an unusable connection string beside other settings, an
+    /// ambiguous layered list, a registration for an unknown cluster, and an actor or singleton whose constructor needs
+    /// a missing service.
     /// </remarks>
     public bool Strict { get; set; }
 
@@ -295,7 +296,8 @@ public sealed class PaxtorOptions
     /// <remarks>
     /// The witness needs <c>sh</c> and <c>grep</c> and, with PostgreSQL or etcd, other nodes that listen. Failover
     /// falls back to the TTL if the witness is killed with the application, and while child processes are running or a
-    /// core dump is being written. Repeated crashes are handled after 1, 2, 4 s and so on.
+    /// core dump is being written. Repeated crashes are handled after 1, 2, 4 s and so on, so that a poison job cannot
+    /// take down every node at once.
     /// <c>systemctl kill --signal=KILL</c> spares the witness only with <c>--kill-who=main</c>.
     /// </remarks>
     public bool SessionWitness { get; set; } = true;
@@ -307,6 +309,9 @@ public sealed class PaxtorOptions
     /// <remarks>
     /// <para>A request that the node has already sent, such as a database statement, can still take effect. If a
     /// resource does not check fencing tokens, set this to the duration of its longest operation.</para>
+    /// <para>A crashed node's pool jobs on other machines continue too, and its ports and file locks may be released
+    /// only after the takeover. The crash witness misses child processes that run as another user or have cleared their
+    /// environment.</para>
     /// <para>The delay is rounded up to whole seconds to extend the lease, which lasts at most an hour. After a crash
     /// that the witness reports, others wait only for this delay; after a machine failure or a partition, for up to the
     /// TTL plus this delay.</para>

@@ -15,6 +15,10 @@ namespace Paxtor;
 /// failed save, its caller gets a <see cref="CallFaultedException"/>.</para>
 /// <para>A singleton's state belongs to its key. If another node has taken over, a save throws and the service
 /// stops.</para>
+/// <para>To erase a property's data, declare it as <c>[JsonIgnore] public string? Fax { get; }</c>, under its stored
+/// name and also in <c>[StateFrom]</c> types. The next save drops the value without logging it. Inactive actors keep
+/// theirs, so once all nodes are updated, call a method that saves on each key from <c>ListKeysAsync</c>; then delete
+/// the declaration. Backups keep the data.</para>
 /// </remarks>
 /// <example>
 /// <code>

@@ -12,7 +12,8 @@ namespace Paxtor.Sessions;
 /// <remarks>
 /// <para><b>Proof that the owner has stopped.</b> A silent owner may only be slow, so its lease may be revoked early
 /// only with a proof that its process will do nothing more. The witness is a child process of the node that runs
-/// <c>witness.sh</c>. It reads <c>/proc</c> until it finds one of two facts:</para>
+/// <c>witness.sh</c>, since a compiled program would need a binary per platform or a second .NET runtime.
+/// It reads <c>/proc</c> until it finds one of two facts:</para>
 /// <list type="number">
 /// <item>The witness has another parent. Linux reparents it only when all threads of the old parent are exiting.</item>
 /// <item>No thread of the node has memory, which a thread loses only by exiting. The witness lists the threads, checks

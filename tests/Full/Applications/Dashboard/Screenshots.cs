@@ -5,7 +5,8 @@ using Warehouse;
 namespace Paxtor.Dashboard.Tests;
 
 /// <summary>
-/// Writes the pictures of the dashboard in the documentation. Runs only when it is asked for: see CONTRIBUTING.md.
+/// Writes the pictures of the dashboard in the documentation. Runs only when it is asked for:
+/// <c>./test.sh Dashboard -explicit only -class '*Screenshots'</c>.
 /// </summary>
 [Collection(nameof(Site))]
 public sealed class Screenshots(Site site)

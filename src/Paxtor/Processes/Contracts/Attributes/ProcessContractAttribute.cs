@@ -25,6 +25,8 @@ namespace Paxtor;
 /// <c>ProcessRef</c> and <c>ProcessSpec</c> are sent in a compact form, without the serializer. A local <c>DateTime</c>
 /// arrives as the same instant in the receiver's local time.</para>
 /// <para>Other messages are handled while a stream is open, even if the actor is not reentrant.</para>
+/// <para>For rolling updates, a node advertises its methods in up to 8 KiB: 4 bytes per method and 24 per class. Beyond
+/// that, the largest classes are left out, with a warning.</para>
 /// </remarks>
 /// <example>
 /// <code>

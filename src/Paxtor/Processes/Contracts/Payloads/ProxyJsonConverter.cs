@@ -7,7 +7,8 @@ namespace Paxtor.Processes;
 
 /// <summary>
 /// Writes a proxy as its <see cref="ProxyAddress"/>, and reads that as a proxy of the declared contract that calls
-/// through the <see cref="SerializingNode"/>. As a resolver, it spares JSON contexts from listing contracts.
+/// through the <see cref="SerializingNode"/>, since nodes can share a serializer. As a resolver, it spares JSON
+/// contexts from listing contracts.
 /// </summary>
 /// <param name="serializer">The serializer that has this converter.</param>
 internal sealed class ProxyJsonConverter(IPayloadSerializer serializer) : JsonConverterFactory, IJsonTypeInfoResolver
