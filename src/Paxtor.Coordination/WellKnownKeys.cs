@@ -34,10 +34,16 @@ public static class WellKnownKeys
     internal static StoreKey StatePrefix { get; } = StoreKey.FromText("paxtor/state/");
 
     /// <summary>
-    /// The prefix of the states of named processes. The other keys below <see cref="StatePrefix"/> are few: one for
-    /// each singleton, and for each class whose states are in a database.
+    /// The prefix of the states of named processes. Apart from queued jobs, the other keys below
+    /// <see cref="StatePrefix"/> are few: one for each singleton, and for each class whose states are in a database.
     /// </summary>
     internal static StoreKey NameStatePrefix { get; } = StatePrefix.Append("n/"u8);
+
+    /// <summary>The prefix of the records of queued jobs.</summary>
+    internal static StoreKey QueuedJobPrefix { get; } = StatePrefix.Append("q/"u8);
+
+    /// <summary>The prefix of the keys that wake the workers of job queues.</summary>
+    internal static StoreKey QueueSignalPrefix { get; } = StoreKey.FromText("paxtor/queues/");
 
     /// <summary>
     /// The prefix of the keys that say when a name has its earliest reminder. The records below

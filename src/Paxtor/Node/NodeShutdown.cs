@@ -35,6 +35,7 @@ internal sealed partial class NodeShutdown(NodeRuntime node)
 
     private readonly ConcurrentStack<Step> steps = new();
     private readonly TaskCompletionSource stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly CancellationTokenSource stoppedSignal = new();
 
     /// <summary>Never reset. Only the caller that sets it runs steps; others await <see cref="stopped"/>.</summary>
     private bool hasBegun;
@@ -45,6 +46,9 @@ internal sealed partial class NodeShutdown(NodeRuntime node)
     private HostDeadline? hostDeadline;
 
     public bool HasBegun => Volatile.Read(ref hasBegun);
+
+    /// <summary>Signals that the node has stopped, so its loop answers no more requests.</summary>
+    public CancellationToken Stopped => stoppedSignal.Token;
 
     public void AddAwaited(StopPhase phase, Func<ValueTask> step) => steps.Push(new Step(phase, step));
 
@@ -163,6 +167,7 @@ internal sealed partial class NodeShutdown(NodeRuntime node)
         finally
         {
             (node.Loop?.Time as PausingClock)?.Dispose();
+            stoppedSignal.Cancel();
         }
 
         stopped.TrySetResult();

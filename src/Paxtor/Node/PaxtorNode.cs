@@ -247,9 +247,16 @@ public sealed class PaxtorNode : IAsyncDisposable
     internal string? LostStore =>
         Runtime?.Reporter.State is { HasLostStore: true } state ? Secrets.Redact(state.Problem) : null;
 
-    private NodeRuntime? Runtime => Volatile.Read(ref runtime);
+    internal NodeRuntime? Runtime => Volatile.Read(ref runtime);
 
-    private NodeRuntime Started =>
+    internal IPayloadSerializer Serializer => settings.Declarations.Serializer;
+
+    /// <summary>The node's clock, also before its start.</summary>
+    internal TimeProvider Time => Runtime?.Loop.Time ?? settings.Engine?.Time ?? TimeProvider.System;
+
+    internal ILoggerFactory Loggers => loggers;
+
+    internal NodeRuntime Started =>
         Runtime ?? throw new InvalidOperationException("The node has not started. Start its host first.");
 
     /// <summary>

@@ -3,6 +3,7 @@ using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
 using Paxtor.Locks;
 using Paxtor.Names;
+using Paxtor.Queues;
 using Paxtor.Quorum.History;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Voter;
@@ -140,6 +141,8 @@ internal sealed class StoreAccess(StoreLimits limits) : IStoreAccess
 
         if (key.StartsWith(WellKnownKeys.Locks.Span))
             return RefuseEntry(access, peer, operation, state);
+        if (QueueKeys.ReadName(key) is { } queue)
+            return KeyAccess.Refuse(access, peer, queue);
         if (key.StartsWith(JobKeys.Records.Span) || key.StartsWith(JobKeys.Signals.Span))
             return JobKeys.Read(StoreKey.Copy(key)) is { } job
                 ? KeyAccess.Refuse(access, peer, job)

@@ -21,6 +21,9 @@ internal static class StateKeys
     /// <summary>The prefix of the keys that say when a name has its next reminder.</summary>
     public static StoreKey Wakes { get; } = WellKnownKeys.WakePrefix;
 
+    /// <summary>The keys below <see cref="Wakes"/> that begin with a time. The others belong to job queues.</summary>
+    public static KeyRange WakeTimes { get; } = KeyRange.Between(Wakes, Wakes.Append([(byte)'9' + 1]));
+
     /// <summary>The prefix of the keys that <see cref="StoreOf"/> returns.</summary>
     public static StoreKey Stores { get; } = WellKnownKeys.StatePrefix.Append("c/"u8);
 

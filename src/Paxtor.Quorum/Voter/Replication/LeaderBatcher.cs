@@ -140,7 +140,7 @@ internal sealed class LeaderBatcher(
 
     private bool IsTooMuch(ReadOnlySpan<byte> request, out long limit)
     {
-        limit = shares.GrowingStates;
+        limit = shares.NewJobs;
         long bytes = machine.StoredBytes + request.Length;
         if (bytes <= limit)
             return false;
@@ -291,7 +291,7 @@ internal sealed class LeaderBatcher(
     {
         const string Remedy = "If idle actors fill it, set NameOptions.IdleTimeout for their classes";
         string holds = $"the store is full: it holds {machine.StoredBytes} bytes, and";
-        if (limit != shares.GrowingStates)
+        if (limit > shares.GrowingStates)
         {
             Refuse(origin, $"{holds} keys of this kind may fill it only up to {limit}. {Remedy}");
             return;
@@ -299,12 +299,15 @@ internal sealed class LeaderBatcher(
 
         // Not as overloaded: clients repeat such requests, and delay all others meanwhile.
         string reason = $"{holds} states may grow only up to {limit}, half of its capacity";
+        string remedy = "Delete states, or save a state that is no larger than before";
+        if (limit == shares.NewJobs)
+        {
+            reason = $"{holds} jobs are accepted only up to {limit}";
+            remedy = "Let the queues drain, or delete failed jobs or states";
+        }
+
         refusals.Record(reason);
-        responder.Answer(
-            origin,
-            ResponseStatus.Invalid,
-            $"Request rejected: {reason}. Delete states, or save a state that is no larger than before. {Remedy}."
-        );
+        responder.Answer(origin, ResponseStatus.Invalid, $"Request rejected: {reason}. {remedy}. {Remedy}.");
     }
 
     private void Refuse(in RequestOrigin origin, string reason)
@@ -336,10 +339,16 @@ internal sealed class LeaderBatcher(
 internal sealed class StoreShares(StoreStateMachine machine, long storeBytesMax)
 {
     /// <summary>
-    /// The maximum size of the store for a request that creates the state of a name, or makes it longer. Up to this
-    /// size, all requests are accepted. Above it, check <see cref="LimitOf"/>.
+    /// The maximum size of the store for a request that enqueues a job. It is lower than that for states, so a backlog
+    /// stops no save. Up to this size, all requests are accepted. Above it, check <see cref="LimitOf"/>.
     /// </summary>
+    public long NewJobs => storeBytesMax / 8 * 3;
+
+    /// <summary>The maximum size of the store for a request that creates or enlarges the state of a name.</summary>
     public long GrowingStates => storeBytesMax / 2;
+
+    /// <summary>The maximum size of the store for locks, and for the requests that let it shrink.</summary>
+    private long Essentials => storeBytesMax / 32 * 31;
 
     /// <summary>Returns the maximum size of the store for a request that claims a name.</summary>
     public static long OfNames(long storeBytesMax) => storeBytesMax / 4 * 3;
@@ -366,6 +375,10 @@ internal sealed class StoreShares(StoreStateMachine machine, long storeBytesMax)
         if (key.StartsWith(WellKnownKeys.Sessions.Span) || key.SequenceEqual(WellKnownKeys.TokenBase.Span))
             return storeBytesMax;
 
+        // A job that exists must be able to start, fail and complete, or a full store would never drain.
+        if (key.StartsWith(WellKnownKeys.QueuedJobPrefix.Span))
+            return machine.Find(key) is null ? NewJobs : Essentials;
+
         bool isState = key.StartsWith(WellKnownKeys.StatePrefix.Span);
         bool grows = isState && !(machine.Find(key)?.Value.Length >= valueBytes);
         if (grows && key.StartsWith(WellKnownKeys.NameStatePrefix.Span))
@@ -376,7 +389,8 @@ internal sealed class StoreShares(StoreStateMachine machine, long storeBytesMax)
             (isState && !grows)
             || key.StartsWith(WellKnownKeys.WakePrefix.Span)
             || key.StartsWith(WellKnownKeys.Locks.Span)
-            ? storeBytesMax / 32 * 31
+            || key.StartsWith(WellKnownKeys.QueueSignalPrefix.Span)
+            ? Essentials
             : OfNames(storeBytesMax);
     }
 }

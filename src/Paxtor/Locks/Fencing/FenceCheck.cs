@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Queues;
 using Paxtor.Sessions;
 
 namespace Paxtor.Locks;
@@ -16,7 +17,13 @@ internal static class FenceCheck
     public static async ValueTask<bool> RunAsync(ICoordinationStore store, LockFence fence)
     {
         foreach (LockKey key in fence.Keys)
-            ThrowUnlessExclusive(key, fence.Token, await FindModeAsync(store, key, fence.Token).ConfigureAwait(false));
+        {
+            LockMode? mode = await FindModeAsync(store, key, fence.Token).ConfigureAwait(false);
+            if (mode is null && await JobFence.IsHeldAsync(store, key, fence.Token).ConfigureAwait(false))
+                mode = LockMode.Exclusive;
+            ThrowUnlessExclusive(key, fence.Token, mode);
+        }
+
         return true;
     }
 

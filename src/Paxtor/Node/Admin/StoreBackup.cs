@@ -1,5 +1,6 @@
 using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
+using Paxtor.Queues;
 using Paxtor.Quorum.Backup;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.State;
@@ -49,8 +50,8 @@ internal static class StoreBackup
     /// same mod revision both times had it all the time in between. So if all keys are equal, this was the state at the
     /// moment when the first reading ended.</para>
     /// <para>States may be saved all the time, so two readings would never be equal. But each record is whole in
-    /// itself, and one reading is enough. The keys that wake names are not read. They are made from the records, as
-    /// they would not fit records that were read at another moment.</para>
+    /// itself, and one reading is enough. The indexes of reminders and queues are not read. They are made from the
+    /// records, as they would not fit records that were read at another moment.</para>
     /// </remarks>
     /// <exception cref="NoQuorumException">There is no quorum.</exception>
     /// <exception cref="LimitReachedException">The keys changed too fast to read them at one moment.</exception>
@@ -60,7 +61,7 @@ internal static class StoreBackup
         (List<KeyValue> states, long revision) = await store
             .ScanAsync(KeyRange.Prefix(StateKeys.All), HasNoLease)
             .ConfigureAwait(false);
-        keys.AddRange(states);
+        keys.AddRange(QueueBackup.Complete(states, revision));
         keys.AddRange(states.Select(WakeOf).OfType<KeyValue>());
         return InitialStateFromBackup.StateOf(revision, keys.OrderBy(static k => k.Key));
     }

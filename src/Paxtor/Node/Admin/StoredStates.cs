@@ -161,7 +161,7 @@ internal sealed class StoredStates(PaxtorNode node)
         {
             // These keys are sorted by a time that the record no longer tells.
             (List<KeyValue> wakes, _) = await store
-                .ScanAsync(KeyRange.Prefix(StateKeys.Wakes), i => StateKeys.ReadWake(i.Key) == name)
+                .ScanAsync(StateKeys.WakeTimes, i => StateKeys.ReadWake(i.Key) == name)
                 .ConfigureAwait(false);
             return wakes.FirstOrDefault()?.Key;
         }

@@ -1,0 +1,169 @@
+using Paxtor.Coordination;
+using Paxtor.Loop;
+
+namespace Paxtor.Queues;
+
+/// <summary>Finds ready jobs for a node's workers, a little ahead of their need. On the loop.</summary>
+/// <remarks>
+/// <para>It reserves nothing, so a job never waits for a busy node while another is free, and correctness does not
+/// depend on it. To avoid racing for the same jobs, nodes divide the ready index by a hash. A pass through the index
+/// offers this node's share, and then the others'.</para>
+/// <para>The division changes with each period, and the nodes then start again from the oldest job. Otherwise the share
+/// of a slow node would fall behind.</para>
+/// </remarks>
+/// <param name="queue">The queue.</param>
+/// <param name="workers">The number of this node's workers.</param>
+/// <param name="onFound">Called when <see cref="TryTake"/> may succeed again.</param>
+internal sealed class ReadyScanner(QueueStore queue, int workers, Action onFound)
+{
+    private const int PeriodMilliseconds = 500;
+    private const int MaxPage = 512;
+
+    /// <summary>The number of records to read at a time.</summary>
+    private readonly int readAhead = Math.Min(workers, 64);
+    private readonly LoopAutoResetEvent pause = new(queue.Loop);
+    private Pass pass = new(period: 0);
+    private bool isReading;
+
+    /// <summary>
+    /// The earliest time of a ready job that the current pass may miss. Passes start here, not at the start of the
+    /// index, where PostgreSQL would step over the rows of all jobs since its last vacuum.
+    /// </summary>
+    private long? missedFrom;
+
+    /// <summary>This node's position among those with workers, and their number.</summary>
+    public (int Rank, int Nodes) Share { get; set; } = (0, 1);
+
+    private long Period => queue.Now / PeriodMilliseconds;
+
+    private int PageSize => Math.Min(4 * readAhead * Share.Nodes, MaxPage);
+
+    private bool IsPassOver => pass.Jobs.Count == 0 && !pass.HasUnread && !isReading;
+
+    /// <summary>Records that there may be ready jobs from a time on.</summary>
+    public void Notice(long? from)
+    {
+        if (missedFrom is null || from < missedFrom)
+            missedFrom = from;
+    }
+
+    /// <summary>Records that one job has become ready.</summary>
+    public void Notice(StoredJob job, long revision)
+    {
+        if (!IsPassOver || missedFrom is not null)
+        {
+            Notice(job.At);
+            return;
+        }
+
+        pass = new Pass(Period) { From = job.At };
+        pass.Jobs.Enqueue(new JobVersion(job, revision));
+    }
+
+    /// <summary>Returns a job that was ready a moment ago.</summary>
+    public bool TryTake(out JobVersion job)
+    {
+        // A pass that has offered nothing yet continues, or a store that is slower than a period would starve it.
+        bool isOutdated = !IsPassOver && pass.HasOffered && pass.Period != Period;
+        if (isOutdated)
+            Notice(pass.From);
+        if (missedFrom is not null && (isOutdated || IsPassOver))
+        {
+            pass = new Pass(Period) { Cursor = queue.Keys.Index(JobStage.Ready, missedFrom.Value) };
+            missedFrom = null;
+        }
+
+        bool isFound = pass.Jobs.TryDequeue(out job);
+        pass.HasOffered |= isFound;
+        if (!isReading && pass.HasUnread && pass.Jobs.Count < readAhead)
+        {
+            isReading = true;
+            queue.Loop.Post(static scanner => scanner.StartRead(), this);
+        }
+
+        return isFound;
+    }
+
+    private void StartRead() => LoopTasks.Run(queue.Loop, ReadAsync(pass));
+
+    private async ValueTask ReadAsync(Pass current)
+    {
+        try
+        {
+            // Both requests are sent before either is awaited.
+            string[] ids = [.. current.Ids.Take(readAhead)];
+            ValueTask<TransactionResult>? page = null;
+            int pageSize = PageSize;
+            if (current.Cursor is not null && current.Ids.Count < 2 * readAhead)
+            {
+                StoreKey end = KeyRange.Prefix(queue.Keys.Index(JobStage.Ready)).End;
+                page = queue.ReadAsync(QueueStore.First(KeyRange.Between(current.Cursor.Value, end), pageSize));
+            }
+
+            foreach (JobVersion version in await queue.ReadJobsAsync(ids).ConfigureAwait(false))
+            {
+                current.Ids.Dequeue();
+                if (version.Job?.Stage == JobStage.Ready)
+                    current.Jobs.Enqueue(version);
+            }
+
+            if (page is not null)
+                AddPage(current, (await page.Value.ConfigureAwait(false)).Results[0].Items, pageSize);
+        }
+#pragma warning disable CA1031 // It is reported. If it left this method, it would end the node.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            queue.Report(e);
+            await pause.WaitAsync(TimeSpan.FromMilliseconds(PeriodMilliseconds)).ConfigureAwait(false);
+        }
+
+        isReading = false;
+        onFound();
+    }
+
+    private void AddPage(Pass current, KeyValue[] entries, int pageSize)
+    {
+        byte[] salt = QueueKeys.Number(current.Period);
+        foreach (KeyValue entry in entries)
+        {
+            string id = QueueKeys.IdOf(entry);
+            long time = queue.Keys.NumberOf(entry, JobStage.Ready);
+            current.From ??= time;
+            // The lowest bits of this hash are its weakest.
+            if ((long)(Fnv1a.Hash(salt, id) >> 8) % Share.Nodes == Share.Rank)
+                current.Ids.Enqueue(id);
+            else if (current.OthersIds.Count < pageSize)
+                current.OthersIds.Add(id);
+            else
+                Notice(time);
+        }
+
+        current.Cursor = entries.Length < pageSize ? null : entries[^1].Key.Append([0]);
+        if (current.Cursor is null)
+            current.OthersIds.ForEach(current.Ids.Enqueue);
+    }
+
+    private sealed class Pass(long period)
+    {
+        public long Period => period;
+
+        /// <summary>The time of its first job.</summary>
+        public long? From { get; set; }
+
+        /// <summary>The start of the next page; null after the last.</summary>
+        public StoreKey? Cursor { get; set; }
+
+        /// <summary>The jobs whose records are to be read.</summary>
+        public Queue<string> Ids { get; } = [];
+
+        /// <summary>The oldest jobs of the other nodes' shares.</summary>
+        public List<string> OthersIds { get; } = [];
+
+        public Queue<JobVersion> Jobs { get; } = [];
+
+        public bool HasOffered { get; set; }
+
+        public bool HasUnread => Cursor is not null || Ids.Count > 0;
+    }
+}

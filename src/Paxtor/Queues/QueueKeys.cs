@@ -1,0 +1,139 @@
+using System.Buffers.Binary;
+using System.Text;
+using Paxtor.Coordination;
+
+namespace Paxtor.Queues;
+
+/// <summary>The keys of one job queue.</summary>
+/// <remarks>
+/// <code>
+/// paxtor/state/queues/NAME                      Queue
+/// paxtor/state/q/NAME/from/ROW                  an outbox row was enqueued, and may still exist
+///                    /job/ID                    StoredJob
+/// paxtor/wake/q/NAME/STAGE/ AT ORDER ID         the index of each stage but "running"; the value is the id
+///                   /running/ LEASE WORKER      the same; its revision is the attempt's fencing token
+///                   /line/KEY 0xFF PLACE ORDER ID   the same, for the blocked jobs of a key
+///                   /gate/KEY                   KeyGate, while the key has admitted jobs
+///                   /count/ STRIPE              QueueCounts
+///                   /relayed                    rewritten whenever keys under from/ are deleted
+///                   /worker/ LEASE              under that lease: the number of a writer's last commit
+///                   /client/ LEASE              the same
+/// paxtor/queues/NAME                            QueueSignal, the only key that can be watched
+/// </code>
+/// Numbers have 8 bytes, big-endian. Backups skip <c>wake/</c>, and <see cref="QueueBackup"/> rebuilds it.
+/// </remarks>
+internal sealed class QueueKeys
+{
+    public const int MaxNameChars = 64;
+
+    private static readonly string[] StageNames = ["scheduled", "blocked", "ready", "running", "failed", "completed"];
+
+    private readonly StoreKey indexes;
+    private readonly StoreKey[] stages;
+
+    public QueueKeys(string name)
+    {
+        Name = name;
+        indexes = AllIndexes.Append($"{name}/");
+        stages = [.. StageNames.Select(stage => indexes.Append($"{stage}/"))];
+        Queue = AllQueues.Append(name);
+        Signal = WellKnownKeys.QueueSignalPrefix.Append(name);
+        Jobs = WellKnownKeys.QueuedJobPrefix.Append($"{name}/job/");
+        // Before the jobs, so a backup that has read a receipt also reads its job.
+        Receipts = WellKnownKeys.QueuedJobPrefix.Append($"{name}/from/");
+        Relayed = indexes.Append("relayed");
+        Counts = indexes.Append("count/");
+        Workers = indexes.Append("worker/");
+        Clients = indexes.Append("client/");
+    }
+
+    public static StoreKey AllQueues { get; } = WellKnownKeys.StatePrefix.Append("queues/"u8);
+
+    /// <summary>Sorts after the keys of reminders, which begin with a digit.</summary>
+    public static StoreKey AllIndexes { get; } = WellKnownKeys.WakePrefix.Append("q/"u8);
+
+    public string Name { get; }
+
+    public StoreKey Queue { get; }
+
+    public StoreKey Signal { get; }
+
+    public StoreKey Jobs { get; }
+
+    public StoreKey Receipts { get; }
+
+    public StoreKey Relayed { get; }
+
+    public StoreKey Counts { get; }
+
+    public StoreKey Workers { get; }
+
+    public StoreKey Clients { get; }
+
+    public static bool IsName(string name) =>
+        name.Length is > 0 and <= MaxNameChars
+        && char.IsAsciiLetterOrDigit(name[0])
+        && name.All(static c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.');
+
+    /// <summary>Returns the name of the queue that a key belongs to, or null.</summary>
+    public static string? ReadName(ReadOnlySpan<byte> key)
+    {
+        ReadOnlySpan<StoreKey> prefixes =
+        [
+            AllIndexes,
+            WellKnownKeys.QueuedJobPrefix,
+            WellKnownKeys.QueueSignalPrefix,
+            AllQueues,
+        ];
+        foreach (StoreKey prefix in prefixes)
+        {
+            if (!key.StartsWith(prefix.Span))
+                continue;
+            ReadOnlySpan<byte> rest = key[prefix.Length..];
+            int slash = rest.IndexOf((byte)'/');
+            string name = Encoding.UTF8.GetString(slash < 0 ? rest : rest[..slash]);
+            return IsName(name) ? name : null;
+        }
+
+        return null;
+    }
+
+    public static byte[] Number(long number)
+    {
+        byte[] bytes = new byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64BigEndian(bytes, number);
+        return bytes;
+    }
+
+    /// <summary>Returns the job that an index entry refers to.</summary>
+    public static string IdOf(KeyValue entry) => Encoding.UTF8.GetString(entry.Value.Span);
+
+    /// <summary>Returns the first number in an index entry's key: a lease if the job runs, and else a time.</summary>
+    public long NumberOf(KeyValue entry, JobStage stage) =>
+        BinaryPrimitives.ReadInt64BigEndian(entry.Key.Span[Index(stage).Length..]);
+
+    public StoreKey Job(string id) => Jobs.Append(id);
+
+    public StoreKey Index(JobStage stage) => stages[stage - JobStage.Scheduled];
+
+    /// <summary>Returns the lower bound of the entries whose first number is at least the given one.</summary>
+    public StoreKey Index(JobStage stage, long number) => Index(stage).Append(Number(number));
+
+    public StoreKey Gate(string key) => indexes.Append($"gate/{key}");
+
+    /// <summary>UTF-8 never contains the last byte, so no key's line is within that of another.</summary>
+    public StoreKey Line(string key) => indexes.Append($"line/{key}").Append([0xFF]);
+
+    /// <summary>Returns the index entries of a job, that of its stage first.</summary>
+    public StoreKey[] EntriesOf(StoredJob job)
+    {
+        // A worker's next job overwrites the entry of its last, which saves PostgreSQL a deletion and a dead row.
+        if (job.Stage == JobStage.Running)
+            return [Entry(Index(job.Stage), job.Lease, job.Worker, "")];
+        StoreKey entry = Entry(Index(job.Stage), job.At, job.Order, job.Id);
+        return job.Stage == JobStage.Blocked ? [entry, Entry(Line(job.Key), job.Place, job.Order, job.Id)] : [entry];
+    }
+
+    private static StoreKey Entry(StoreKey prefix, long first, long second, string id) =>
+        new([.. prefix.Span, .. Number(first), .. Number(second), .. Encoding.UTF8.GetBytes(id)]);
+}
