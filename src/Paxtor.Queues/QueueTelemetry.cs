@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using System.Runtime.CompilerServices;
@@ -46,6 +47,9 @@ internal static class QueueTelemetry
     /// <summary>What the workers of this process have last read. Weak, so that it keeps no node alive.</summary>
     private static readonly ConditionalWeakTable<QueueStore, JobQueueInfo> Queues = [];
 
+    /// <summary>The names of all queues that this program has declared.</summary>
+    private static readonly ConcurrentDictionary<string, bool> Declared = new(StringComparer.Ordinal);
+
     static QueueTelemetry()
     {
         Meter.Gauge("paxtor.queue.jobs", ReadJobs, "{job}", "Jobs in a queue, in the whole cluster.");
@@ -65,6 +69,13 @@ internal static class QueueTelemetry
 
     private static IEnumerable<JobQueueInfo> Published =>
         Queues.Select(static pair => pair.Value).DistinctBy(static queue => queue.Name, StringComparer.Ordinal);
+
+    /// <summary>Makes a queue's counters start at 0.</summary>
+    public static void Declare(string queue)
+    {
+        if (Declared.TryAdd(queue, true))
+            CounterBaselines.Register(AddZeros);
+    }
 
     public static void Publish(QueueStore queue, JobQueueInfo info) => Queues.AddOrUpdate(queue, info);
 
@@ -115,6 +126,15 @@ internal static class QueueTelemetry
         if (error is not null)
             span?.SetStatus(ActivityStatusCode.Error).SetTag("error.type", error.GetType().FullName);
         Spans.End(span);
+    }
+
+    private static void AddZeros()
+    {
+        foreach (string queue in Declared.Keys)
+        {
+            EnqueuedJobs.Add(0, TagOf(queue));
+            GivenUpJobs.Add(0, TagOf(queue));
+        }
     }
 
     private static Tag TagOf(string queue) => new("paxtor.queue.name", queue);

@@ -32,6 +32,7 @@ internal sealed class JobQueue<TJob> : JobQueue, IJobQueue<TJob>
     {
         this.node = node;
         node.Serializer.Check(typeof(TJob));
+        QueueTelemetry.Declare(name);
     }
 
     public async Task<EnqueueResult> EnqueueAsync(

@@ -63,13 +63,17 @@ internal sealed class NodeQueues
         await Node.WhenStartedAsync(cancellationToken).ConfigureAwait(false);
         NodeRuntime runtime = Node.Started;
         CancellationToken stopped = runtime.Shutdown.Stopped;
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(stopped, cancellationToken);
         Task<T> run = runtime.Loop.RunOnLoopAsync(() => action(runtime));
         try
         {
-            return await run.WaitAsync(stopped).WaitAsync(cancellationToken).ConfigureAwait(false);
+            return await run.WaitAsync(either.Token).ConfigureAwait(false);
         }
-        catch (OperationCanceledException e) when (e.CancellationToken == stopped)
+        catch (OperationCanceledException) when (either.IsCancellationRequested)
         {
+            // The caller has its answer, so the request's own must not raise UnobservedTaskException.
+            _ = run.ContinueWith(static abandoned => abandoned.Exception, TaskScheduler.Default);
+            cancellationToken.ThrowIfCancellationRequested();
             throw new ObjectDisposedException(nameof(PaxtorNode), "The node has stopped before the queue answered.");
         }
         catch (StoreException e)

@@ -37,7 +37,7 @@ internal sealed class JobChange(string id, Func<StoredJob?, Moment, StoredJob?> 
     public Session? Session { get; init; }
 
     /// <summary>The size from which the queue counts as full.</summary>
-    public long? BacklogLimit { get; init; }
+    public long? BacklogLimit { get; set; }
 
     /// <summary>Whether a full queue refuses it, if it adds to the backlog.</summary>
     public bool Enqueues { get; init; }

@@ -65,11 +65,11 @@ internal sealed class QueueStore(string name, NodeServices node, ILogger log)
 
     public async ValueTask ReadHeadAsync() => Head.Update(await ReadAsync(QueueHead.Reads(Keys)).ConfigureAwait(false));
 
-    /// <summary>Logs why a request must be repeated, once a minute. The engine itself logs a missing quorum.</summary>
+    /// <summary>Logs why a request must be repeated, once a minute. The node logs a lost quorum or session.</summary>
     public void Report(Exception error)
     {
         long now = Loop.Time.GetTimestamp();
-        if (error is NoQuorumException or OutcomeUnknownException || now < quietUntil)
+        if (error is NoQuorumException or OutcomeUnknownException or LeaseNotFoundException || now < quietUntil)
             return;
         quietUntil = now + Loop.Time.ToTimestamp(TimeSpan.FromMinutes(1));
         QueueLog.StoreFailed(log, error, Keys.Name);

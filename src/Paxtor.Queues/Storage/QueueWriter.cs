@@ -77,6 +77,10 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey stamps, int? limitP
                     e is PermissionDeniedException ? StoreErrors.ToPublic(e) : new LimitReachedException(e.Message)
                 );
             }
+            catch (InvalidStoreRequestException) when (changes[0].BacklogLimit > 0)
+            {
+                changes[0].BacklogLimit = 0; // A full store takes the end of an attempt only with a short error.
+            }
 #pragma warning disable CA1031 // It is reported. If it left this method, it would end the node.
             catch (Exception e)
 #pragma warning restore CA1031

@@ -1,3 +1,4 @@
+using System.Text;
 using Paxtor.Foundation.Wire;
 using Paxtor.Store;
 
@@ -91,7 +92,7 @@ internal sealed record StoredJob
 
     /// <summary>The bytes that it counts against the backlog limit. Indexes repeat the id and the key.</summary>
     public long Size =>
-        Overhead + Arguments.Length + Error.Length + (4 * Id.Length) + (2 * Key.Length) + (Successor?.Size ?? 0);
+        Overhead + Arguments.Length + Bytes(Error) + (4 * Bytes(Id)) + (2 * Bytes(Key)) + (Successor?.Size ?? 0);
 
     /// <exception cref="WireFormatException">The bytes are malformed.</exception>
     public static StoredJob Decode(string id, ReadOnlySpan<byte> bytes)
@@ -149,4 +150,6 @@ internal sealed record StoredJob
             Stop = (int)Stop,
             Successor = Successor?.Encode(),
         }.ToArray();
+
+    private static int Bytes(string text) => Encoding.UTF8.GetByteCount(text);
 }

@@ -338,6 +338,9 @@ internal sealed class LeaderBatcher(
 /// </remarks>
 internal sealed class StoreShares(StoreStateMachine machine, long storeBytesMax)
 {
+    /// <summary>The most bytes that a node's name or a shortened error adds to the record of a queued job.</summary>
+    private const int JobGrowth = 400;
+
     /// <summary>
     /// The maximum size of the store for a request that enqueues a job. It is lower than that for states, so a backlog
     /// stops no save. Up to this size, all requests are accepted. Above it, check <see cref="LimitOf"/>.
@@ -377,7 +380,7 @@ internal sealed class StoreShares(StoreStateMachine machine, long storeBytesMax)
 
         // A job that exists must be able to start, fail and complete, or a full store would never drain.
         if (key.StartsWith(WellKnownKeys.QueuedJobPrefix.Span))
-            return machine.Find(key) is null ? NewJobs : Essentials;
+            return valueBytes <= machine.Find(key)?.Value.Length + JobGrowth ? Essentials : NewJobs;
 
         bool isState = key.StartsWith(WellKnownKeys.StatePrefix.Span);
         bool grows = isState && !(machine.Find(key)?.Value.Length >= valueBytes);
