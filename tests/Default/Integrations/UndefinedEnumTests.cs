@@ -43,7 +43,7 @@ public sealed class UndefinedEnumTests
             + "SessionLoss SessionState StartAnswerKind WatchEventKind RaftMembershipAction RaftPeerState "
             + "RaftProposeResult RaftReadResult RaftRole";
         const string GuardNothing =
-            "SortTarget RaftEntryKind RaftMessageType CrashNoticeDelivery NodeEndKind StoreFault";
+            "QueuedJobState SortTarget RaftEntryKind RaftMessageType CrashNoticeDelivery NodeEndKind StoreFault";
         Type[] all =
         [
             .. Directory

@@ -26,6 +26,7 @@ await (
         "peer" => PeerWorker.RunAsync(rest),
         "plugin" => PluginWorker.RunAsync(rest),
         "query" => QueryWorker.RunAsync(rest),
+        "queue" => QueueWorker.RunAsync(rest),
         "singleton" => SingletonWorker.RunAsync(rest),
         _ => throw new ArgumentException($"There is no worker '{args[0]}'."),
     }

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Paxtor.Queues;
 using Paxtor.Testing;
 
 namespace Paxtor.Contexts.Tests;
@@ -19,6 +20,7 @@ internal static class NodeCalls
             caller.Call("PaxtorQuorum.ReplaceAsync", () => quorum.ReplaceAsync("none@127.0.0.1"))
         );
 
+        UseQueues(caller, node);
         TestCluster cluster = new();
         PaxtorNode joined = caller.Call("TestCluster.StartNodeAsync", () => cluster.StartNodeAsync());
         caller.Call("LockExtensions.AcquireAsync", () => joined.Locks.AcquireAsync("a", LockMode.Shared));
@@ -55,6 +57,21 @@ internal static class NodeCalls
         caller.Call("IScheduledJobs.ResumeAsync", () => jobs.ResumeAsync("job"));
         caller.Call("IScheduledJobs.RunNowAsync", () => jobs.RunNowAsync("job"));
         caller.Call("IScheduledJobs.CancelAsync", () => jobs.CancelAsync("job"));
+    }
+
+    private static void UseQueues(BlockedCaller caller, PaxtorNode node)
+    {
+        IJobQueues queues = node.GetJobQueues();
+        string id = caller.Call("IJobQueue.EnqueueAsync", () => node.GetJobQueue<int>("queue").EnqueueAsync(1)).Id;
+        caller.Call("IJobQueues.ListAsync", () => queues.ListAsync());
+        caller.Call("IJobQueues.GetAsync", () => queues.GetAsync("queue"));
+        caller.Read("IJobQueues.ListJobsAsync", () => queues.ListJobsAsync("queue", QueuedJobState.Ready));
+        caller.Call("IJobQueues.GetJobAsync", () => queues.GetJobAsync("queue", id));
+        caller.Call("IJobQueues.CancelAsync", () => queues.CancelAsync("queue", id));
+        caller.Call("IJobQueues.RetryAsync", () => queues.RetryAsync("queue", id));
+        caller.Call("IJobQueues.DeleteAsync", () => queues.DeleteAsync("queue", id));
+        caller.Call("IJobQueues.PauseAsync", () => queues.PauseAsync("queue"));
+        caller.Call("IJobQueues.ResumeAsync", () => queues.ResumeAsync("queue"));
     }
 
     private sealed class Filter : IOutgoingCallFilter

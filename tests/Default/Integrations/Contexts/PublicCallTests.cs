@@ -15,6 +15,7 @@ public sealed class PublicCallTests : IDisposable
     {
         ["IDownHandler"] = Callback,
         ["IExitHandler"] = Callback,
+        ["IJobHandler"] = Callback,
         ["IProcessBody"] = Callback,
         ["IProcessStart"] = Callback,
         ["IProcessStop"] = Callback,

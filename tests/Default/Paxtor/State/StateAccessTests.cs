@@ -1,6 +1,7 @@
 using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
 using Paxtor.Node;
+using Paxtor.Queues;
 using Paxtor.Quorum.Wire;
 using Paxtor.State;
 using Paxtor.Transport;
@@ -15,6 +16,7 @@ public sealed class StateAccessTests
     [Fact]
     public void Member_WritesStates_OfTheKeysThatItMayUse()
     {
+        QueueKeys queue = new("orders");
         foreach (
             StoreKey key in (StoreKey[])
                 [
@@ -24,6 +26,10 @@ public sealed class StateAccessTests
                     JobKeys.Signal("orders report"),
                     StateKeys.Wake(1_000, Name),
                     StateKeys.StoreOf("orders.v1"),
+                    queue.Queue,
+                    queue.Signal,
+                    queue.Job("a/b"),
+                    queue.Gate("invoices"),
                 ]
         )
         {
