@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Paxtor.Cli.Tests.Processes;
 using Paxtor.Queues;
 
-namespace Paxtor.Cli.Tests.Queues;
+namespace Paxtor.Cli.Tests.JobQueues;
 
 [Trait("Run", "Full")]
 public sealed class QueueFaultTests
