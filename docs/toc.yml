@@ -24,6 +24,8 @@
       href: guides/fences.md
     - name: Leader election and jobs
       href: guides/leader-election.md
+    - name: Job queues
+      href: guides/queues.md
     - name: Actors
       href: guides/actors.md
     - name: Calls and reentrancy
