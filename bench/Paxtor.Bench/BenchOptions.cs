@@ -82,8 +82,12 @@ internal sealed record BenchOptions
     /// The systems of the suite <c>distributed</c>: <c>paxtor</c>, <c>paxtor-postgres</c>, <c>redis</c> and
     /// <c>postgres</c>. The ratios are those of the first. Null for <c>paxtor</c>, or for all with <see cref="Peers"/>.
     /// For the suite <c>headline</c>: its peers, or null for all.
+    /// For <c>queue</c>: see <see cref="Queues.QueueSystem"/>.
     /// </summary>
     public string[]? Systems { get; init; }
+
+    /// <summary>The number of jobs in the large backlog of <c>queue --parts backlog</c>.</summary>
+    public int Backlog { get; init; } = 1_000_000;
 
     /// <summary>The number of idle nodes in the suite <c>postgres</c>.</summary>
     public int Idle { get; init; } = 100;
@@ -91,10 +95,10 @@ internal sealed record BenchOptions
     /// <summary>How many locks the suite <c>postgres</c> acquires and releases while it watches the tables.</summary>
     public int Pairs { get; init; } = 10_000_000;
 
-    /// <summary>How long the suite <c>postgres</c> holds a transaction open. Given in seconds.</summary>
+    /// <summary>How long the suites <c>postgres</c> and <c>queue</c> hold a transaction open, in seconds.</summary>
     public TimeSpan Hold { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>How many locks it acquires and releases in a second meanwhile.</summary>
+    /// <summary>How many locks <c>postgres</c> acquires and releases in a second meanwhile.</summary>
     public int Rate { get; init; } = 100;
 
     /// <summary>

@@ -21,6 +21,7 @@ internal static class CommandLine
         StringComparer.Ordinal
     )
     {
+        ["--backlog"] = static (o, v) => o with { Backlog = v.Number() },
         ["--callers"] = static (o, v) => o with { Callers = v.Numbers() },
         ["--heap"] = static (o, v) => o with { Heap = v.Number() },
         ["--held"] = static (o, v) => o with { Held = v.Numbers() },

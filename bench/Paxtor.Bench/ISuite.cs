@@ -21,5 +21,8 @@ internal interface ISuite
     /// <exception cref="UsageException">It cannot run with them.</exception>
     void Check(BenchOptions options) { }
 
+    /// <summary>Does what needs the real network, such as a build, before <c>--cloud</c> leaves it.</summary>
+    Task PrepareAsync(BenchOptions options) => Task.CompletedTask;
+
     Task RunAsync(BenchOptions options, Report report);
 }

@@ -16,6 +16,7 @@ using Paxtor.Bench.Peers;
 using Paxtor.Bench.Pool;
 using Paxtor.Bench.Postgres;
 using Paxtor.Bench.Processes;
+using Paxtor.Bench.Queues;
 using Paxtor.Bench.Reporting;
 using Paxtor.Bench.State;
 using Paxtor.Bench.Topics;
@@ -52,6 +53,8 @@ switch (args)
         return await KeysNode.RunAsync(args);
     case [TopicNode.Verb, ..]:
         return await TopicNode.RunAsync(args);
+    case [PaxtorQueue.Verb, ..]:
+        return await PaxtorQueue.RunAsync(args);
     case [CloudProcess.Verb, ..]:
         return CloudProcess.Run(args);
     case [TtlNode.Verb, ..]:
@@ -73,6 +76,7 @@ ISuite[] suites =
     new KeysSuite(),
     new StateSuite(),
     new TopicsSuite(),
+    new QueueSuite(),
     new PoolSuite(),
     new CommandsSuite(),
     new DashboardSuite(),
@@ -92,8 +96,14 @@ catch (UsageException e)
 Report report = new(options);
 try
 {
-    if (options.Cloud && !CloudMachine.IsInside)
-        return CloudMachine.Run(args);
+    if (!CloudMachine.IsInside)
+    {
+        foreach (ISuite suite in chosen)
+            await suite.PrepareAsync(options);
+        if (options.Cloud)
+            return CloudMachine.Run(args);
+    }
+
     foreach (ISuite suite in chosen)
         await suite.RunAsync(options, report);
 }

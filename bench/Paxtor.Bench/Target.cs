@@ -30,6 +30,14 @@ internal sealed record Target(string System, string Kind, string Address)
     public Task<PaxtorNode> StartNodeAsync(string name, string? secret, Action<PaxtorOptions>? configure = null)
     {
         PaxtorOptions options = new() { Name = $"{name}@127.0.0.1" };
+        UseEngine(options, secret);
+        configure?.Invoke(options);
+        return PaxtorNode.StartAsync(options);
+    }
+
+    /// <summary>Makes this system the engine of a node.</summary>
+    public void UseEngine(PaxtorOptions options, string? secret)
+    {
         if (Kind == "etcd")
         {
             options.UseEtcd(Address.Split(','));
@@ -43,8 +51,5 @@ internal sealed record Target(string System, string Kind, string Address)
             options.Quorum.Add(Address);
             options.Secret = secret;
         }
-
-        configure?.Invoke(options);
-        return PaxtorNode.StartAsync(options);
     }
 }

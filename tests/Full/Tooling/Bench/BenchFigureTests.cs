@@ -1,4 +1,5 @@
 using Paxtor.Bench.Headline;
+using Paxtor.Bench.Queues;
 using Paxtor.Bench.Reporting;
 
 namespace Repository;
@@ -13,6 +14,24 @@ public sealed class BenchFigureTests
     [InlineData(new[] { 100.0, 4, 1, 2 }, 3)]
     [InlineData(new double[0], double.NaN)]
     public void Median_IsTheMiddle(double[] values, double median) => Assert.Equal(median, Statistics.Median(values));
+
+    [Fact]
+    public void QueueTargets_CompareWithTheBestPeerThatWasMeasured()
+    {
+        QueueRow[] rows =
+        [
+            new(QueueRow.Drain, QueueSystem.Postgres.Name, [1_000]),
+            new(QueueRow.Drain, QueueSystem.Hangfire.Name, [100]),
+            new(QueueRow.Drain, QueueSystem.Quartz.Name, [500]),
+            new(QueueRow.Start, QueueSystem.Postgres.Name, [10]),
+            new(QueueRow.Start, QueueSystem.Hangfire.Name, [20]),
+            new(QueueRow.Start, QueueSystem.Quartz.Name, [200]),
+        ];
+        Assert.Equal(
+            [("Quartz", 2.0, false), ("Hangfire", 0.5, true)],
+            new QueueTargets(rows).Compare(backlog: 1_000_000).Select(static t => (t.Over, t.Ratio, t.IsMet))
+        );
+    }
 
     [Theory]
     [InlineData(50, 0.99, 50)]
