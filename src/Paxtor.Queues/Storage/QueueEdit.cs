@@ -1,4 +1,3 @@
-using System.Text;
 using Paxtor.Coordination;
 
 namespace Paxtor.Queues;
@@ -56,7 +55,7 @@ internal sealed class QueueEdit(QueueKeys keys, BatchReads reads)
                 needed.Add(entry);
                 // Rewriting the entry of a running job would change the token that JobFence expects.
                 if (!oldEntries.Contains(entry))
-                    Operations.Add(Operation.Put(entry, Encoding.UTF8.GetBytes(id)));
+                    Operations.Add(Operation.Put(entry, QueueKeys.EntryValueOf(after)));
             }
         }
 

@@ -6,8 +6,8 @@ namespace Paxtor.Queues;
 /// <summary>Finds ready jobs for a node's workers, a little ahead of their need. On the loop.</summary>
 /// <remarks>
 /// <para>It reserves nothing, so a job never waits for a busy node while another is free, and correctness does not
-/// depend on it. To avoid racing for the same jobs, nodes divide the ready index by a hash. A pass through the index
-/// offers this node's share, and then the others'.</para>
+/// depend on it. To avoid racing for the same jobs and keys, nodes divide the ready index by a hash. A pass through
+/// the index offers this node's share, and then the others', unless new jobs have become ready meanwhile.</para>
 /// <para>The division changes with each period, and the nodes then start again from the oldest job. Otherwise the share
 /// of a slow node would fall behind.</para>
 /// </remarks>
@@ -38,7 +38,10 @@ internal sealed class ReadyScanner(QueueStore queue, int workers, Action onFound
 
     private int PageSize => Math.Min(4 * readAhead * Share.Nodes, MaxPage);
 
-    private bool IsPassOver => pass.Jobs.Count == 0 && !pass.HasUnread && !isReading;
+    /// <summary>Whether only jobs of the other nodes' shares are left in this pass, if any.</summary>
+    private bool IsDry => pass.Jobs.Count == 0 && !pass.HasUnread && !isReading;
+
+    private bool IsPassOver => IsDry && pass.OthersIds.Count == 0;
 
     /// <summary>Records that there may be ready jobs from a time on.</summary>
     public void Notice(long? from)
@@ -64,7 +67,8 @@ internal sealed class ReadyScanner(QueueStore queue, int workers, Action onFound
     public bool TryTake(out JobVersion job)
     {
         // A pass that has offered nothing yet continues, or a store that is slower than a period would starve it.
-        bool isOutdated = !IsPassOver && pass.HasOffered && pass.Period != Period;
+        bool mayHaveNewShare = pass.Period != Period || (IsDry && missedFrom is not null);
+        bool isOutdated = !IsPassOver && pass.HasOffered && mayHaveNewShare;
         if (isOutdated)
             Notice(pass.From);
         if (missedFrom is not null && (isOutdated || IsPassOver))
@@ -73,6 +77,8 @@ internal sealed class ReadyScanner(QueueStore queue, int workers, Action onFound
             missedFrom = null;
         }
 
+        if (IsDry)
+            pass.TakeFromOthers(readAhead);
         bool isFound = pass.Jobs.TryDequeue(out job);
         pass.HasOffered |= isFound;
         if (!isReading && pass.HasUnread && pass.Jobs.Count < readAhead)
@@ -131,17 +137,18 @@ internal sealed class ReadyScanner(QueueStore queue, int workers, Action onFound
             long time = queue.Keys.NumberOf(entry, JobStage.Ready);
             current.From ??= time;
             // The lowest bits of this hash are its weakest.
-            if ((long)(Fnv1a.Hash(salt, id) >> 8) % Share.Nodes == Share.Rank)
+            if ((long)(Fnv1a.Hash(salt, QueueKeys.KeyOrIdOf(entry)) >> 8) % Share.Nodes == Share.Rank)
                 current.Ids.Enqueue(id);
             else if (current.OthersIds.Count < pageSize)
-                current.OthersIds.Add(id);
+                current.OthersIds.Enqueue(id);
             else
                 Notice(time);
         }
 
+        // If a whole page belongs to others, so may the whole backlog: a few keys can have very high limits.
+        if (current.Ids.Count == 0 && current.Jobs.Count == 0 && !current.HasOffered)
+            current.TakeFromOthers(readAhead);
         current.Cursor = entries.Length < pageSize ? null : entries[^1].Key.Append([0]);
-        if (current.Cursor is null)
-            current.OthersIds.ForEach(current.Ids.Enqueue);
     }
 
     private sealed class Pass(long period)
@@ -158,12 +165,18 @@ internal sealed class ReadyScanner(QueueStore queue, int workers, Action onFound
         public Queue<string> Ids { get; } = [];
 
         /// <summary>The oldest jobs of the other nodes' shares.</summary>
-        public List<string> OthersIds { get; } = [];
+        public Queue<string> OthersIds { get; } = [];
 
         public Queue<JobVersion> Jobs { get; } = [];
 
         public bool HasOffered { get; set; }
 
         public bool HasUnread => Cursor is not null || Ids.Count > 0;
+
+        public void TakeFromOthers(int count)
+        {
+            while (Ids.Count < count && OthersIds.Count > 0)
+                Ids.Enqueue(OthersIds.Dequeue());
+        }
     }
 }

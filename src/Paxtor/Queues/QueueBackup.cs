@@ -62,7 +62,7 @@ internal static class QueueBackup
             counts += QueueCounts.Of(job);
             yield return (keys.Job(job.Id), job.Encode());
             foreach (StoreKey entry in keys.EntriesOf(job))
-                yield return (entry, Encoding.UTF8.GetBytes(job.Id));
+                yield return (entry, QueueKeys.EntryValueOf(job));
         }
 
         foreach ((string key, int count) in admitted)

@@ -10,7 +10,7 @@ namespace Paxtor.Queues;
 /// paxtor/state/queues/NAME                      Queue
 /// paxtor/state/q/NAME/from/ROW                  an outbox row was enqueued, and may still exist
 ///                    /job/ID                    StoredJob
-/// paxtor/wake/q/NAME/STAGE/ AT ORDER ID         the index of each stage but "running"; the value is the id
+/// paxtor/wake/q/NAME/STAGE/ AT ORDER ID         the index of each stage but "running"; see EntryValueOf
 ///                   /running/ LEASE WORKER      the same; its revision is the attempt's fencing token
 ///                   /line/KEY 0xFF PLACE ORDER ID   the same, for the blocked jobs of a key
 ///                   /gate/KEY                   KeyGate, while the key has admitted jobs
@@ -105,8 +105,15 @@ internal sealed class QueueKeys
         return bytes;
     }
 
+    /// <summary>Returns the value of a job's index entries: its id, and a null byte and its key if it is ready.</summary>
+    public static byte[] EntryValueOf(StoredJob job) =>
+        Encoding.UTF8.GetBytes(job.Stage == JobStage.Ready && job.Key.Length > 0 ? $"{job.Id}\0{job.Key}" : job.Id);
+
     /// <summary>Returns the job that an index entry refers to.</summary>
-    public static string IdOf(KeyValue entry) => Encoding.UTF8.GetString(entry.Value.Span);
+    public static string IdOf(KeyValue entry) => Encoding.UTF8.GetString(entry.Value.Span).Split('\0')[0];
+
+    /// <summary>Returns the key of the job that an entry of the ready index refers to, or else its id.</summary>
+    public static string KeyOrIdOf(KeyValue entry) => Encoding.UTF8.GetString(entry.Value.Span).Split('\0')[^1];
 
     /// <summary>Returns the first number in an index entry's key: a lease if the job runs, and else a time.</summary>
     public long NumberOf(KeyValue entry, JobStage stage) =>
