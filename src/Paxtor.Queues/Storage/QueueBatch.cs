@@ -112,7 +112,9 @@ internal sealed class QueueBatch(QueueStore queue, Session session, BatchReads r
         StoredJob? after = change.Transition(before, moment);
         bool grows = after?.Size > (before?.Size ?? 0);
         // After one refusal all are refused, or a later job of the same key could overtake the one that is resent.
-        if (change.Enqueues && grows && (moment.IsFull || Refuses))
+        // Of outbox rows even a replacement that fits, which the resent row would undo.
+        bool overtakes = Refuses && (grows || origin is not null);
+        if (change.Enqueues && ((grows && moment.IsFull) || overtakes))
         {
             Refuses = true;
             return ChangeResult.Failed(Full(change));
