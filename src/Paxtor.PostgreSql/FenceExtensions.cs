@@ -53,7 +53,7 @@ public static class FenceExtensions
         return GuardAsync(transaction, held.Keys, held.Token, table, cancellationToken);
     }
 
-    /// <summary>Guards a transaction with the fence of a remote owner, a virtual actor or a singleton.</summary>
+    /// <summary>Guards a transaction with the fence of a remote owner, a virtual actor, a singleton or a job.</summary>
     /// <param name="transaction">The Npgsql transaction.</param>
     /// <param name="fence">The owner's key and fencing token.</param>
     /// <param name="table">The table that stores the tokens. The default is <c>paxtor_fences</c>.</param>
@@ -67,8 +67,11 @@ public static class FenceExtensions
     /// encoding. The transaction can only be rolled back.
     /// </exception>
     /// <remarks>
-    /// For an actor or singleton, pass <c>new LockFence(tenure.Key, tenure.Token)</c>. For details, see
-    /// <see cref="GuardAsync(DbTransaction, LockHandle, string, CancellationToken)"/>.
+    /// <para>For an actor or singleton, pass <c>new LockFence(tenure.Key, tenure.Token)</c>. For details, see
+    /// <see cref="GuardAsync(DbTransaction, LockHandle, string, CancellationToken)"/>.</para>
+    /// <para>For a queued job, pass <c>attempt.Fence</c>. Each job id gets a row, which rejects stale attempts for at
+    /// least 7 days after its last use. If the user has the DELETE privilege, one such call per hour starts to delete
+    /// older rows of jobs, in the background and on another connection of the same pool.</para>
     /// </remarks>
     public static Task GuardAsync(
         this DbTransaction transaction,

@@ -46,6 +46,8 @@ internal sealed class FenceTable
     {
         string[] names = [.. keys.Select(static k => k.ToString())];
         object[] parameters = [names, token];
+        if (transaction.Connection is not null && names.Any(JobFenceExpiry.IsOfJob))
+            _ = JobFenceExpiry.Shared.RunIfDueAsync(transaction.Connection, name);
         try
         {
             return await RunAsync(transaction, raise, parameters, cancellationToken).ConfigureAwait(false)
