@@ -15,7 +15,7 @@ internal abstract class JobQueue(PaxtorNode node, string name, JobQueueOptions o
 }
 
 /// <summary>Serializes the arguments of a queue's jobs, and enqueues them.</summary>
-internal sealed class JobQueue<TJob> : JobQueue, IJobQueue<TJob>
+internal sealed class JobQueue<TJob> : JobQueue, IJobQueue<TJob>, IOutboxQueue<TJob>
 {
     private const int MaxArgumentBytes = 64 << 10;
 
@@ -34,6 +34,8 @@ internal sealed class JobQueue<TJob> : JobQueue, IJobQueue<TJob>
         node.Serializer.Check(typeof(TJob));
         QueueTelemetry.Declare(name);
     }
+
+    public IServiceProvider? Services { get; init; }
 
     public async Task<EnqueueResult> EnqueueAsync(
         TJob job,

@@ -40,6 +40,9 @@ internal sealed class QueueRegistration(string name, Type jobType, string cluste
                 name,
                 s.GetRequiredService<IOptionsMonitor<JobQueueOptions>>().Get(name)
             )
+            {
+                Services = s,
+            }
         );
         services.AddKeyedSingleton(name, (s, _) => (IJobQueue<TJob>)queue.Resolve(s));
         services.TryAddSingleton<IJobQueue<TJob>>(ResolveOnly<TJob>);
@@ -104,7 +107,7 @@ internal sealed class QueueRegistration(string name, Type jobType, string cluste
         return (JobQueue<TJob>)queues[0].Resolve(services);
     }
 
-    private HostedNode NodeOf(IServiceProvider services) =>
+    public HostedNode NodeOf(IServiceProvider services) =>
         services.GetKeyedService<HostedNode>(cluster)
         ?? throw new PaxtorConfigurationException(new NodeNeed($"AddJobQueue(\"{name}\")", cluster).Problem);
 
