@@ -4,6 +4,7 @@ using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Wire;
 using Paxtor.Loop;
 using Paxtor.Node;
+using Paxtor.Processes;
 using Paxtor.Sessions;
 
 namespace Paxtor.Queues;
@@ -161,6 +162,8 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers) : IWat
 
     private async ValueTask InspectAsync(Session session)
     {
+        FollowReplacedSessions();
+
         // Before the workers' keys are read: a claim writes its worker's key, so one that is missing later has expired.
         KeyRange runningIndex = KeyRange.Prefix(queue.Keys.Index(JobStage.Running));
         (List<KeyValue> running, _) = await queue.Store.ScanAsync(runningIndex).ConfigureAwait(false);
@@ -184,6 +187,17 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers) : IWat
         RestartOrphans(session, running, survey.Workers);
         workers.Dispatch();
         await CancelStoppedAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// A node that restarts under its name replaces its crashed session in the member list, which then reports no
+    /// change when that session expires.
+    /// </summary>
+    private void FollowReplacedSessions()
+    {
+        MemberList members = queue.Node.Members!;
+        foreach (Member replaced in members.AllSessions.Where(one => members.Find(one.Name)?.Lease != one.Lease))
+            replaced.Left.UnsafeRegister(_ => InspectSoon(), null);
     }
 
     /// <summary>Tells the other nodes to leave this one a share of the jobs, and creates the queue.</summary>
