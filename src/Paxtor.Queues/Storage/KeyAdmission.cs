@@ -46,7 +46,7 @@ internal sealed class KeyAdmission(string key)
         await reads.LoadJobsAsync(all.SelectMany(static one => one.Next).Select(QueueKeys.IdOf)).ConfigureAwait(false);
         foreach (KeyAdmission one in all)
         {
-            one.Admit(queue, edit, tokenBase);
+            one.Admit(queue, reads, edit, tokenBase);
             one.WriteGate(queue.Keys, edit);
         }
     }
@@ -96,16 +96,22 @@ internal sealed class KeyAdmission(string key)
         });
     }
 
-    private void Admit(QueueStore queue, QueueEdit edit, long tokenBase)
+    private void Admit(QueueStore queue, BatchReads reads, QueueEdit edit, long tokenBase)
     {
         KeyValue[] next = [.. Next];
         foreach (KeyValue entry in next)
         {
-            StoredJob? job = edit.Find(QueueKeys.IdOf(entry));
+            string id = QueueKeys.IdOf(entry);
+            StoredJob? job = edit.Find(id);
             if (IsInLine(queue.Keys, job, entry))
+            {
                 MakeReady(job!);
-            else // It has left since the line was read, and this condition makes the writer read again.
-                edit.Conditions.Add(Compare.ModIs(entry.Key, entry.ModRevision));
+                continue;
+            }
+
+            // The line or the record is outdated, and its condition makes the writer read again.
+            edit.Conditions.Add(Compare.ModIs(entry.Key, entry.ModRevision));
+            edit.Conditions.Add(Compare.ModIs(queue.Keys.Job(id), reads.Jobs[id].Revision));
         }
 
         bool isLineEmpty = state.IsWholeLine && next.Length == waiting.Length;
