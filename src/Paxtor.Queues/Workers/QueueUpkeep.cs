@@ -33,6 +33,9 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers) : IWat
     /// <summary>The time from which completed jobs are yet to be checked for expiry.</summary>
     private long? expiringFrom;
 
+    /// <summary>The revision of the latest signal that has asked for an inspection.</summary>
+    public long InspectionRevision { get; private set; }
+
     private TimeProvider Time => queue.Loop.Time;
 
     public void Start()
@@ -84,7 +87,11 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers) : IWat
     private void OnSignal(QueueSignal signal, long revision)
     {
         if (signal.NeedsInspection)
+        {
+            InspectionRevision = revision;
             InspectSoon();
+        }
+
         NoticeScheduled(signal.ScheduledFrom);
         if (signal.OnlyJob is null)
             workers.Scanner.Notice(signal.ReadyFrom);

@@ -139,6 +139,8 @@ internal sealed class QueueWorkers
 
             RunningAttempt attempt = new(queue, session, result.Stored);
             running.Add(worker, attempt);
+            if (Upkeep.InspectionRevision > result.Stored.Revision)
+                Upkeep.InspectSoon(); // A request to stop the job may have overtaken this answer.
             if (isCancelled)
                 attempt.Cancel(AttemptEnd.ShutDown);
             attempt.Start(binder, options.RunTimeout, OnReturned);
