@@ -27,7 +27,8 @@ internal sealed class QueueWorkers
     /// The jobs from the request for their claim until their end is committed. This node does not claim them again,
     /// even in a new session, so a handler that ignores its token never overlaps with itself in one process.
     /// </summary>
-    private readonly HashSet<string> held = new(StringComparer.Ordinal);
+    /// <remarks>The value is the latest version that the scanner has offered meanwhile, if any.</remarks>
+    private readonly Dictionary<string, JobVersion> held = new(StringComparer.Ordinal);
     private bool isStopping;
     private bool isCancelled;
 
@@ -80,8 +81,10 @@ internal sealed class QueueWorkers
             return;
         while (free.Count > 0 && Scanner.TryTake(out JobVersion ready))
         {
-            if (!held.Contains(ready.Job!.Id))
+            if (!held.TryGetValue(ready.Job!.Id, out JobVersion skipped))
                 Claim(session, ready, free.Pop());
+            else if (ready.Revision > skipped.Revision)
+                held[ready.Job.Id] = ready;
         }
     }
 
@@ -117,7 +120,7 @@ internal sealed class QueueWorkers
     {
         string id = ready.Job!.Id;
         string node = queue.Node.Sessions.Record.Node;
-        held.Add(id);
+        held.Add(id, default);
         Writer.Submit(
             new JobChange(id, (job, moment) => JobTransitions.Claim(job, session.Lease.Value, worker, node, moment))
             {
@@ -132,7 +135,7 @@ internal sealed class QueueWorkers
             if (!result.IsChanged)
             {
                 free.Push(worker);
-                Release(id);
+                Release(id, result.Stored);
                 Dispatch();
                 return;
             }
@@ -186,22 +189,23 @@ internal sealed class QueueWorkers
 
         void OnRecorded(ChangeResult result)
         {
-            Release(id);
+            Release(id, result.Stored);
             if (!result.IsChanged)
-            {
                 QueueLog.Stale(queue.Log, attempt.Error, id, queue.Keys.Name);
-                Upkeep.InspectSoon(); // The scanner may have offered the job while it was held.
-            }
             else if (attempt.Error is not null)
-            {
                 ReportFailure(result.Job, attempt.Error);
-            }
         }
     }
 
-    private void Release(string id)
+    private void Release(string id, JobVersion known)
     {
-        held.Remove(id);
+        held.Remove(id, out JobVersion skipped);
         released.Set();
+        if (skipped.Job is null || skipped.Revision < known.Revision)
+            return;
+
+        // It may still be ready, and no further signal would say so.
+        Scanner.Notice(skipped.Job.At);
+        Dispatch();
     }
 }
