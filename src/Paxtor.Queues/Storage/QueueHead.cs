@@ -12,6 +12,9 @@ internal sealed class QueueHead
 
     public bool IsPaused { get; private set; }
 
+    /// <summary>Called when it becomes paused, which an answer that a newer one has overtaken can also cause.</summary>
+    public Action? OnPaused { get; set; }
+
     public QueueCounts Total { get; private set; }
 
     /// <summary>The operations with which a transaction for <see cref="Update"/> ends.</summary>
@@ -22,11 +25,14 @@ internal sealed class QueueHead
     {
         KeyValue? queue = read.Results[^2].First;
         Revision = queue?.ModRevision ?? 0;
+        bool wasPaused = IsPaused;
         IsPaused = queue is not null && QueueProto.Read(queue.Value.Span).IsPaused;
         stripes.Clear();
         Total = default;
         foreach (KeyValue stripe in read.Results[^1].Items)
             SetStripe(stripe.Key, QueueCounts.Decode(stripe.Value.Span), stripe.ModRevision);
+        if (IsPaused && !wasPaused)
+            OnPaused?.Invoke();
     }
 
     public (QueueCounts Counts, long Revision) GetStripe(StoreKey key) => stripes.GetValueOrDefault(key);

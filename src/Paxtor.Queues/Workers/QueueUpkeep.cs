@@ -41,6 +41,7 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers) : IWat
     public void Start()
     {
         queue.OnSignal = OnSignal;
+        queue.Head.OnPaused = InspectSoon;
         InspectSoon();
         LoopTasks.Run(queue.Loop, RunAsync());
     }
