@@ -12,6 +12,9 @@ internal sealed record KeyState(KeyValue? Gate, KeyValue[] Line, bool IsWholeLin
 /// <summary>What one try at a commit has read. If its batch is too large, the smaller one reuses the reads.</summary>
 internal sealed class BatchReads(QueueStore queue)
 {
+    /// <summary>How often the batch has been computed before, in vain.</summary>
+    public int Retries { get; init; }
+
     public Dictionary<string, JobVersion> Jobs { get; } = new(StringComparer.Ordinal);
 
     public Dictionary<string, KeyState> Keys { get; } = new(StringComparer.Ordinal);

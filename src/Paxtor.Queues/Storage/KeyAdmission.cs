@@ -12,11 +12,15 @@ namespace Paxtor.Queues;
 /// </remarks>
 internal sealed class KeyAdmission(string key)
 {
+    /// <summary>The most jobs of a line that are skipped. It bounds the size of a read.</summary>
+    private const int MaxSkipped = 96;
+
     /// <summary>The jobs that this commit blocks.</summary>
     private readonly List<StoredJob> arrivals = [];
     private int changedJobs;
     private int admitted;
     private int limit;
+    private int skipped;
     private KeyState state = null!;
 
     /// <summary>The entries of the line that this commit has not removed.</summary>
@@ -24,7 +28,9 @@ internal sealed class KeyAdmission(string key)
 
     private string Key => key;
 
-    private IEnumerable<KeyValue> Next => waiting.Take(Math.Min(changedJobs, limit - admitted));
+    private int Room => Math.Min(changedJobs, limit - admitted);
+
+    private IEnumerable<KeyValue> Next => waiting.Take(skipped + Room).TakeLast(Room);
 
     /// <summary>Adds the admissions for all keys of the changed jobs to an edit.</summary>
     public static async ValueTask RunAsync(
@@ -39,10 +45,18 @@ internal sealed class KeyAdmission(string key)
         if (all.Length == 0)
             return;
 
+        // A node far from the store would lose each race for the start of a busy line, and so commit nothing at all.
+        // Above a limit of one no order is promised, so after repeated conflicts it admits jobs from further back.
+        int skipped = limit > 1 ? Math.Clamp(16 * (reads.Retries - 1), 0, MaxSkipped) : 0;
+
         // Twice as many, since the changed jobs may themselves be the first in the line.
-        await reads.LoadKeysAsync(all.Select(static one => (one.Key, 2 * one.changedJobs))).ConfigureAwait(false);
+        await reads.LoadKeysAsync(all.Select(one => (one.Key, skipped + (2 * one.changedJobs)))).ConfigureAwait(false);
         foreach (KeyAdmission one in all)
+        {
+            one.skipped = skipped;
             one.Open(queue.Keys, reads.Keys[one.Key], edit, limit);
+        }
+
         await reads.LoadJobsAsync(all.SelectMany(static one => one.Next).Select(QueueKeys.IdOf)).ConfigureAwait(false);
         foreach (KeyAdmission one in all)
         {

@@ -30,8 +30,8 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey stamps, int? limitP
     /// <summary>The most changes in the next batch. A retry takes no new ones, which could conflict in turn.</summary>
     private int batchLimit = int.MaxValue;
 
-    /// <summary>Whether the queue's head was read after the changes of the next batch were submitted.</summary>
-    private bool isRetry;
+    /// <summary>The retries of the next batch. From the first on, the queue's head is newer than its changes.</summary>
+    private int retries;
 
     /// <summary>How long a change that has no <see cref="JobChange.Session"/> waits for an unavailable store.</summary>
     public TimeSpan Patience { get; init; }
@@ -112,7 +112,7 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey stamps, int? limitP
             ?? sessions.Valid
             ?? throw (sessions.Denial as StoreException ?? new NoQuorumException("The node has no session."));
         (QueueBatch batch, Transaction transaction) = await BuildAsync(session, changes).ConfigureAwait(false);
-        if (batch.Refuses && !isRetry)
+        if (batch.Refuses && retries == 0)
         {
             await queue.ReadHeadAsync().ConfigureAwait(false); // The queue may have drained since this node looked.
             PrepareRetry(batch);
@@ -149,7 +149,7 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey stamps, int? limitP
     /// <summary>Builds the transaction for as many of the changes as fit one.</summary>
     private async ValueTask<(QueueBatch, Transaction)> BuildAsync(Session session, JobChange[] changes)
     {
-        BatchReads reads = new(queue);
+        BatchReads reads = new(queue) { Retries = retries };
         int room = queue.Store.Limits.MaxOperations;
         while (true)
         {
@@ -195,7 +195,7 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey stamps, int? limitP
 
     private void PrepareRetry(QueueBatch batch)
     {
-        isRetry = true;
+        retries++;
         batchLimit = batch.Count;
         foreach (JobChange change in pending.Take(batch.Count))
             change.Expected = null;
@@ -226,7 +226,7 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey stamps, int? limitP
 
     private JobChange Dequeue()
     {
-        isRetry = false;
+        retries = 0;
         batchLimit = int.MaxValue;
         return pending.Dequeue();
     }
