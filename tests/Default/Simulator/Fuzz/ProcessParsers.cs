@@ -5,6 +5,7 @@ using Paxtor.Foundation.Wire;
 using Paxtor.Locks;
 using Paxtor.Names;
 using Paxtor.Processes;
+using Paxtor.Queues;
 using Paxtor.Sessions;
 using Paxtor.Tests.Processes.Remoting;
 
@@ -38,6 +39,14 @@ internal static class ProcessParsers
             new LockQueueRecord(Pid, 1_000, 2_000).Encode(new ProtoWriter()),
             new CrashNotice(new LeaseId(5), TimeSpan.FromSeconds(3)).Encode()
         ),
+        new(
+            "queue records",
+            QueueRecords,
+            (SomeJob with { Stage = JobStage.Running, Lease = 5, Successor = SomeJob }).Encode(),
+            (SomeJob with { Recurrence = Schedule.Cron("0 3 * * *") }).Encode(),
+            QueueSignal.Inspect.With(SomeJob).Encode(),
+            QueueCounts.Of(SomeJob).Encode()
+        ),
         new("keys", Keys, [.. SomeKeys.Select(static k => k.Encoded.ToArray())]),
         new(
             "key texts",
@@ -45,6 +54,18 @@ internal static class ProcessParsers
             [.. SomeKeys.Select(static k => Encoding.UTF8.GetBytes(k.ToString()))]
         ),
     ];
+
+    private static StoredJob SomeJob =>
+        new()
+        {
+            Id = "id",
+            Stage = JobStage.Ready,
+            Arguments = [1, 2],
+            Key = "tenant",
+            Recurrence = Schedule.Every(TimeSpan.FromHours(1)),
+            Due = 1_900_000_000_000,
+            IsAdmitted = true,
+        };
 
     private static LockKey[] SomeKeys =>
         [
@@ -209,6 +230,16 @@ internal static class ProcessParsers
         Parser.Unless<WireFormatException>(() => StartNameReplyCodec.Read(input));
         Parser.Unless<WireFormatException>(() => NameCountCodec.Read(input));
         Parser.Unless<WireFormatException>(() => CommandResult.Read(input));
+    }
+
+    private static void QueueRecords(byte[] input)
+    {
+        Parser.Unless<WireFormatException>(() => QueuedJob.Of(StoredJob.Decode("id", input)));
+        Parser.Unless<WireFormatException>(() => QueueSignal.Decode(input));
+        Parser.Unless<WireFormatException>(() => QueueCounts.Decode(input));
+        Parser.Unless<WireFormatException>(() => KeyGateProto.Read(input));
+        Parser.Unless<WireFormatException>(() => QueueProto.Read(input));
+        QueueBackup.Complete([new KeyValue(new QueueKeys("q").Job("id"), input, 1, 1, 1, default)], revision: 1);
     }
 
     /// <summary>A key that is taken has a text, and that text is of the same key.</summary>
