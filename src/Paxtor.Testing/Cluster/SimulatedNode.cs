@@ -128,6 +128,8 @@ public sealed class SimulatedNode
     /// <summary>The runtime behind <see cref="Processes"/>.</summary>
     internal ProcessRuntime? ProcessRuntime => services?.Processes;
 
+    internal NodeServices? Services => services;
+
     internal StarvationMonitor? Starvation => services?.Starvation;
 
     internal SimulatedUserContext? Context => context;

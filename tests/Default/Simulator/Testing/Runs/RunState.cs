@@ -96,6 +96,15 @@ internal sealed class RunState
         Leases.StoreRestored();
     }
 
+    /// <summary>Fails the run after the current event, even if the code under test catches all exceptions.</summary>
+    /// <returns>The error, for a caller that cannot continue.</returns>
+    public SimulationException Fail(string rule)
+    {
+        SimulationException error = new(rule);
+        Simulation.Fail(error);
+        return error;
+    }
+
     /// <summary>Sees to it that an exception of a workload fails the run.</summary>
     public void Follow(Task workload) => _ = FollowAsync(workload);
 
