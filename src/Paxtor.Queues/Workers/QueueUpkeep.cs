@@ -4,6 +4,7 @@ using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Wire;
 using Paxtor.Loop;
 using Paxtor.Node;
+using Paxtor.Processes;
 using Paxtor.Sessions;
 
 namespace Paxtor.Queues;
@@ -32,11 +33,15 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers) : IWat
     /// <summary>The time from which completed jobs are yet to be checked for expiry.</summary>
     private long? expiringFrom;
 
+    /// <summary>The revision of the latest signal that has asked for an inspection.</summary>
+    public long InspectionRevision { get; private set; }
+
     private TimeProvider Time => queue.Loop.Time;
 
     public void Start()
     {
         queue.OnSignal = OnSignal;
+        queue.Head.OnPaused = InspectSoon;
         InspectSoon();
         LoopTasks.Run(queue.Loop, RunAsync());
     }
@@ -83,7 +88,11 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers) : IWat
     private void OnSignal(QueueSignal signal, long revision)
     {
         if (signal.NeedsInspection)
+        {
+            InspectionRevision = revision;
             InspectSoon();
+        }
+
         NoticeScheduled(signal.ScheduledFrom);
         if (signal.OnlyJob is null)
             workers.Scanner.Notice(signal.ReadyFrom);
@@ -161,6 +170,8 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers) : IWat
 
     private async ValueTask InspectAsync(Session session)
     {
+        FollowReplacedSessions();
+
         // Before the workers' keys are read: a claim writes its worker's key, so one that is missing later has expired.
         KeyRange runningIndex = KeyRange.Prefix(queue.Keys.Index(JobStage.Running));
         (List<KeyValue> running, _) = await queue.Store.ScanAsync(runningIndex).ConfigureAwait(false);
@@ -184,6 +195,17 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers) : IWat
         RestartOrphans(session, running, survey.Workers);
         workers.Dispatch();
         await CancelStoppedAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// A node that restarts under its name replaces its crashed session in the member list, which then reports no
+    /// change when that session expires.
+    /// </summary>
+    private void FollowReplacedSessions()
+    {
+        MemberList members = queue.Node.Members!;
+        foreach (Member replaced in members.AllSessions.Where(one => members.Find(one.Name)?.Lease != one.Lease))
+            replaced.Left.UnsafeRegister(_ => InspectSoon(), null);
     }
 
     /// <summary>Tells the other nodes to leave this one a share of the jobs, and creates the queue.</summary>
