@@ -3,6 +3,7 @@ using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
 using Paxtor.Names;
 using Paxtor.Node;
+using Paxtor.Queues;
 using Paxtor.Quorum.Backup;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Storage;
@@ -18,8 +19,8 @@ internal static class MigrateCommand
         Moves a cluster to another engine.
 
         Stop the application, export from the old engine, import into the new one, and start the application with the
-        new settings. The move keeps states, reminders, permanent actors and scheduled jobs, and fencing tokens keep
-        growing. docs/deploy/switch-engines.md has the details.
+        new settings. The move keeps states, reminders, permanent actors, scheduled jobs and job queues, and fencing
+        tokens keep growing. docs/deploy/switch-engines.md has the details.
 
         Example:
           paxtor migrate export shop.paxtor --quorum n1@n1.example:4700,n2@n2.example:4700,n3@n3.example:4700
@@ -192,17 +193,43 @@ internal static class MigrateCommand
         StateAddress.Read(key) is { } state ? $"the state of {state.Key}"
         : JobKeys.Read(key) is { } job ? $"the job {job}"
         : NameKeys.Read(key) is (NameKeyKind.Spec, var name) ? $"the permanent actor {name}"
+        : QueueKeys.ReadName(key.Span) is { } queue ? $"a record of the queue {queue}"
         : $"the key {key}";
 
     private static void PrintContents(StoreSnapshot state)
     {
+        int reminded = state.Records.Count(static r => StateKeys.WakeTimes.Contains(r.Key));
         Output.Line(
-            $"Actors with a state or reminders: {Count(StateKeys.Names)}; with reminders: {Count(StateKeys.Wakes)}; "
+            $"Actors with a state or reminders: {Count(StateKeys.Names)}; with reminders: {reminded}; "
                 + $"permanent: {Count(NameKeys.Permanents)}. Singletons and jobs: {Count(StateKeys.Singletons)}."
         );
+        int queues = Count(QueueKeys.AllQueues);
+        if (queues > 0)
+            Output.Line($"Job queues: {queues}; their waiting, running and failed jobs: {CountQueuedJobs(state)}.");
         if (Count(StateKeys.Stores) is > 0 and var classes)
             Output.Line($"Classes whose states are in an IStateStore, and stay there: {classes}.");
 
         int Count(StoreKey prefix) => state.Records.Count(r => r.Lease == 0 && r.Key.StartsWith(prefix.Span));
+    }
+
+    private static int CountQueuedJobs(StoreSnapshot state)
+    {
+        int jobs = 0;
+        Dictionary<string, QueueKeys> queues = new(StringComparer.Ordinal);
+        foreach (StoreRecord record in state.Records)
+        {
+            string? name = QueueKeys.ReadName(record.Key);
+            if (name is null)
+                continue;
+            if (!queues.ContainsKey(name))
+                queues.Add(name, new QueueKeys(name));
+            // A completed job keeps its record only to reserve its id.
+            if (record.Key.StartsWith(queues[name].Jobs.Span))
+                jobs++;
+            else if (record.Key.StartsWith(queues[name].Index(JobStage.Completed).Span))
+                jobs--;
+        }
+
+        return jobs;
     }
 }
