@@ -19,6 +19,7 @@ internal static class CommandTree
             NamesCommand.CreateWhereIs(),
             StateCommand.Create(),
             JobsCommand.Create(),
+            QueuesCommand.Create(),
             BackupCommand.Create(),
             RestoreCommand.Create(),
             MigrateCommand.Create(),

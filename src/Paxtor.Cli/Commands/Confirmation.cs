@@ -8,12 +8,17 @@ internal sealed class Confirmation
 {
     private readonly Option<bool> yes = new("--yes", "-y") { Description = "Skip the confirmation prompt." };
 
-    /// <summary>Adds the option to a command, which requires it without a terminal unless it only shows.</summary>
-    public Confirmation(Command command, Option<bool>? show = null)
+    /// <summary>Adds the option to a command, which requires it where it would prompt without a terminal.</summary>
+    /// <param name="command">The command.</param>
+    /// <param name="show">An option with which it does not prompt.</param>
+    /// <param name="onlyWith">An option without which it does not prompt.</param>
+    public Confirmation(Command command, Option<bool>? show = null, Option<bool>? onlyWith = null)
     {
         command.Add(yes);
         command.Validators.Add(parsed =>
         {
+            if (onlyWith is not null && !parsed.GetValue(onlyWith))
+                return;
             if (!parsed.GetValue(yes) && Console.IsInputRedirected && (show is null || !parsed.GetValue(show)))
                 parsed.AddError("Cannot prompt for confirmation without a terminal. Use --yes if you are sure.");
         });

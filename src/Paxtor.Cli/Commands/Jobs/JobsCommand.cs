@@ -10,7 +10,7 @@ internal static class JobsCommand
         Lists, runs, cancels, pauses and resumes scheduled jobs.
 
         A scheduled job is a cluster singleton with a schedule. Each line shows its key, schedule, status, leader, next
-        due time and last completed attempt. Times are in UTC.
+        due time and last completed attempt. Times are in UTC. For the jobs of a job queue, see 'paxtor queues'.
 
         Exit codes: 0 listed, even if there are none; 64 usage error; 65 unreadable records were skipped; 69 no quorum;
         78 invalid configuration.

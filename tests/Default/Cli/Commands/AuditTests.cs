@@ -3,6 +3,7 @@ using Paxtor.Cli.Commands;
 using Paxtor.Cli.Tests.Processes;
 using Paxtor.Coordination;
 using Paxtor.Names;
+using Paxtor.Queues;
 using Paxtor.State;
 using Paxtor.Transport;
 
@@ -24,6 +25,11 @@ public sealed class AuditTests
         ("jobs resume", "report", "resume", "the job \"report\""),
         ("jobs run", "report", "request", "a run of the job \"report\""),
         ("jobs cancel", "report", "attempt", "to cancel a run of the job \"report\""),
+        ("queues pause", "mail", "pause", "the queue mail"),
+        ("queues resume", "mail", "resume", "the queue mail"),
+        ("queues cancel", "mail a", "cancel", "the job \"a\" in the queue mail"),
+        ("queues retry", "mail --all-failed", "request", "a retry of the failed jobs in the queue mail"),
+        ("queues delete", "mail a", "delete", "the job \"a\" in the queue mail"),
         ("locks release", "held", "release", "the lock \"held\""),
         ("names remove", "till", "remove", "the permanent actor \"till\""),
         ("names move", "n1", "move", "all actors off n1"),
@@ -38,7 +44,7 @@ public sealed class AuditTests
     {
         const string Reads =
             "status,locks,sessions,names,whereis,state,state show,state export,jobs,jobs show,backup,migrate export,"
-            + "quorum,tokens show";
+            + "queues,queues jobs,queues show,quorum,tokens show";
         const string LoggedByVoters = "quorum set,quorum replace,quorum policy,quorum recover,restore";
         const string RunsANode = "node,lock,dashboard";
         const string HasNoCluster =
@@ -135,6 +141,8 @@ public sealed class AuditTests
         );
         await ExpectAsync(AccessRole.Viewer, 0, "warn: Paxtor.Audit.* exceeds its role", "state delete cart");
         await ExpectAsync(AccessRole.Viewer, 77, "warn: Paxtor.Audit.* Denied: .* pause the job", "jobs pause report");
+        await ExpectAsync(AccessRole.Viewer, 77, "Denied: .* delete the job", "queues delete mail a");
+        await ExpectAsync(AccessRole.Member, 0, "info: Paxtor.Audit.* deletes the job", "queues delete mail a");
 
         async Task ExpectAsync(AccessRole role, int exitCode, string entry, string line)
         {
@@ -158,6 +166,7 @@ public sealed class AuditTests
             Operation.Put(NameKeys.Spec("till"), new byte[1])
         );
         await node.OnStoreAsync(store => store.CommitAsync(fill));
+        await node.GetJobQueue<string>("mail").EnqueueAsync(Contents, new() { Id = "a" });
         return await node.Locks.AcquireAsync("held");
     }
 }

@@ -1,5 +1,6 @@
 using Paxtor.Cli.Commands;
 using Paxtor.Cli.Pools;
+using Paxtor.Queues;
 
 namespace Paxtor.Surface.Tests.Discovery;
 
@@ -15,6 +16,9 @@ internal static class OutputSurface
         "names",
         "jobs",
         "jobs show --value \"report\"",
+        "queues",
+        "queues jobs",
+        "queues show",
         "state",
         "quorum",
         "tokens show",
@@ -50,10 +54,13 @@ internal static class OutputSurface
         string[] quorum = ["--quorum", cluster.Quorum];
         await RunAsync(["state", "set", "cart", "{}", .. quorum]);
         await Wait.UntilAsync(async () => await cluster.Node.Jobs.ListAsync() is [_]);
+        await cluster.Node.GetJobQueue<int>("mail").EnqueueAsync(1, new() { Id = "a" });
         foreach (string command in ClusterCommands.Concat(LocalCommands))
         {
             string[] options =
                 command == "status" ? ["--timeout", $"{Wait.Limit.TotalSeconds}", .. quorum]
+                : command == "queues jobs" ? ["mail", .. quorum]
+                : command == "queues show" ? ["mail", "a", .. quorum]
                 : ClusterCommands.Contains(command) ? quorum
                 : [];
             string written = await RunAsync([.. command.Split(' '), "--json", .. options]);

@@ -1,0 +1,102 @@
+using System.Text.Json;
+using Paxtor.Cli.Commands;
+using Paxtor.Queues;
+
+namespace Paxtor.Cli.Tests.Commands;
+
+/// <summary><c>paxtor queues</c> and its commands against a real node.</summary>
+public sealed class QueuesCommandTests
+{
+    [Theory]
+    [InlineData("retry mail", "either the id of a job or --all-failed")]
+    [InlineData("delete mail a --all-failed -y", "either the id of a job or --all-failed")]
+    [InlineData("jobs mail --limit 0", "expected a number from 1 to")]
+    [InlineData("jobs mail --state dead", "'failed'")]
+    public void Misuse_IsRefusedBeforeConnecting(string line, string message) =>
+        Assert.Contains(CommandTree.Create().Parse($"queues {line}").Errors, e =>
+            e.Message.Contains(message, StringComparison.Ordinal)
+        );
+
+    [Fact]
+    [Trait("Run", "Full")]
+    public async Task Job_IsCancelledShownRetriedAndDeleted_AndItsTextStaysText()
+    {
+        await using SingleNode single = await SingleNode.StartAsync();
+        IJobQueues queues = single.Node.GetJobQueues();
+        await single
+            .Node.GetJobQueue<Mail>("mail")
+            .EnqueueAsync(new Mail("\u202eada"), new() { Id = "a\u001b[2J", Key = "two\nlines" });
+        const string Job = @"mail $'a\e[2J'";
+
+        await Task.WhenAll(
+            single.ExpectAsync(66, "paxtor queues pause Mail", "no queue \"Mail\". Did you mean mail?"),
+            single.ExpectAsync(66, "paxtor queues delete mail b", "has no job \"b\""),
+            single.ExpectAsync(65, $"paxtor queues retry {Job}", "neither failed nor scheduled")
+        );
+        Assert.False(Assert.Single(await queues.ListAsync()).IsPaused);
+
+        string shown = await single.ExpectAsync(
+            0,
+            $"paxtor queues pause mail && paxtor queues cancel {Job} && paxtor queues && paxtor queues jobs mail"
+                + $" && paxtor queues show {Job}"
+        );
+        Assert.Matches("mail +paused +0 +0 +0 +0 +1 +0\n", shown);
+        Assert.Matches(@"a\\u001b\[2J +failed +since .* two\\u000alines +0 +The job was cancelled", shown);
+        Assert.Matches(@"(?si)Arguments:.*""\\u202eada"".*Last error:\n  The job was cancelled", shown);
+        Assert.DoesNotContain(shown, static c => c is '\u001b' or '\u202e');
+
+        string json = await single.ExpectAsync(
+            0,
+            $"paxtor queues retry {Job} >&2 && paxtor queues show {Job} --json",
+            "The queue is paused."
+        );
+        JsonElement job = JsonDocument.Parse(json).RootElement;
+        Assert.Equal("ready", job.GetProperty("state").GetString());
+        Assert.Equal(new Mail("\u202eada"), job.GetProperty("arguments").Deserialize<Mail>(JsonSerializerOptions.Web));
+
+        await single.ExpectAsync(0, $"paxtor queues delete {Job} && paxtor queues resume mail");
+        Assert.Equal(new JobQueueInfo { Name = "mail" }, await queues.GetAsync("mail"));
+    }
+
+    [Fact]
+    [Trait("Run", "Full")]
+    public async Task AllFailed_CoversSeveralPages_AndNoOtherJob()
+    {
+        await using SingleNode single = await SingleNode.StartAsync();
+        IJobQueues queues = single.Node.GetJobQueues();
+        IJobQueue<int> mail = single.Node.GetJobQueue<int>("mail");
+        await mail.EnqueueAsync(0, new() { Schedule = Schedule.In(TimeSpan.FromDays(1)) });
+        EnqueueResult[] jobs = await Task.WhenAll(Enumerable.Range(0, 250).Select(i => mail.EnqueueAsync(i)));
+        await Task.WhenAll(jobs.Select(job => queues.CancelAsync("mail", job.Id)));
+
+        string json = await single.ExpectAsync(
+            0,
+            "paxtor queues jobs mail --state failed --limit 120 --json",
+            "more failed jobs"
+        );
+        Assert.Equal(120, JsonDocument.Parse(json).RootElement.GetArrayLength());
+        await single.ExpectAsync(64, "paxtor queues delete mail --all-failed </dev/null", "Use --yes");
+        await single.ExpectAsync(0, "paxtor queues retry mail --all-failed >&2", "Requeued 250 failed jobs.");
+        await Task.WhenAll(jobs.Skip(10).Select(job => queues.CancelAsync("mail", job.Id)));
+        await single.ExpectAsync(0, "paxtor queues delete mail --all-failed -y >&2", "Deleted 240 failed jobs.");
+        JobQueueInfo left = Assert.Single(await queues.ListAsync());
+        Assert.Equal((1, 10, 0), (left.Scheduled, left.Ready, left.Failed));
+    }
+
+    [Fact]
+    public async Task AllFailed_IsNoMoreThanTheUserHasConfirmed()
+    {
+        await using SingleNode single = await SingleNode.StartAsync();
+        IJobQueues queues = single.Node.GetJobQueues();
+        foreach (string id in (string[])["seen", "later"])
+            await single.Node.GetJobQueue<int>("mail").EnqueueAsync(0, new() { Id = id });
+        await queues.CancelAsync("mail", "seen");
+        QueueOperator confirmed = new(single.Node, Assert.Single(await queues.ListAsync()), "ada");
+        await queues.CancelAsync("mail", "later");
+
+        Assert.Equal(1, await confirmed.DeleteFailedAsync(CancellationToken.None));
+        Assert.NotNull(await queues.GetJobAsync("mail", "later"));
+    }
+
+    private sealed record Mail(string To);
+}
