@@ -1,6 +1,7 @@
 using Paxtor.Node;
 using Paxtor.Pools;
 using Paxtor.Processes;
+using Paxtor.Queues;
 
 namespace Paxtor.AspNetCore.Dashboard;
 
@@ -31,6 +32,7 @@ internal sealed class ClusterState(PaxtorNode node, KeyViews keys, TimeProvider 
             new("events", TimeSpan.FromSeconds(1), ReadEventsAsync),
             new("pools", TimeSpan.FromSeconds(1), ReadPoolsAsync),
             new("services", TimeSpan.FromSeconds(2), ReadServicesAsync),
+            new("queues", TimeSpan.FromSeconds(2), ReadQueuesAsync),
             new("activity", ActivityRecorder.Period, async c =>
                 await node.Admin.GetActivityAsync(c).ConfigureAwait(false)
             ),
@@ -152,6 +154,12 @@ internal sealed class ClusterState(PaxtorNode node, KeyViews keys, TimeProvider 
         Volatile.Write(ref mostLeft, most);
         Volatile.Write(ref silent, ends);
         return read.Events.ToArray();
+    }
+
+    private async Task<object> ReadQueuesAsync(CancellationToken cancellationToken)
+    {
+        IReadOnlyList<JobQueueInfo> all = await node.GetJobQueues().ListAsync(cancellationToken).ConfigureAwait(false);
+        return all.Select(QueueRow.Of).ToArray();
     }
 
     /// <summary>Reads the singletons that have a schedule.</summary>

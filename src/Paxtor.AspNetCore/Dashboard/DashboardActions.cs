@@ -2,6 +2,7 @@ using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Paxtor.Coordination;
 using Paxtor.Pools;
+using Paxtor.Queues;
 using Paxtor.Transport;
 
 namespace Paxtor.AspNetCore.Dashboard;
@@ -19,6 +20,17 @@ internal sealed class DashboardActions(PaxtorNode node)
     /// </summary>
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
+    private static readonly string[] QueueActions =
+    [
+        "pause-queue",
+        "resume-queue",
+        "retry-failed-jobs",
+        "delete-failed-jobs",
+        "retry-queued-job",
+        "cancel-queued-job",
+        "delete-queued-job",
+    ];
+
     /// <summary>All actions, by the role that they need.</summary>
     public static readonly (DashboardRole? Role, string[] Names)[] All =
     [
@@ -26,6 +38,7 @@ internal sealed class DashboardActions(PaxtorNode node)
             DashboardRole.Member,
             ["end-process", "remove-name", "drain-worker", "run-job", "cancel-job", "pause-job", "resume-job"]
         ),
+        (DashboardRole.Member, QueueActions),
         (DashboardRole.Operator, ["release-lock", "move-names", "take-names", "replace-voter"]),
     ];
 
@@ -145,6 +158,8 @@ internal sealed class DashboardActions(PaxtorNode node)
     /// <exception cref="InvalidOperationException">What the user saw has changed meanwhile.</exception>
     private async Task<Step> PrepareAsync(string action, ActionRequest request, string user, CancellationToken stop)
     {
+        if (QueueActions.Contains(action))
+            return new(null, c => ChangeQueueAsync(action, request, user, c));
         LockKey Key() => LockKey.Parse(Given(request.Key, "key"));
         switch (action)
         {
@@ -213,6 +228,33 @@ internal sealed class DashboardActions(PaxtorNode node)
         }
     }
 
+    private async Task ChangeQueueAsync(string action, ActionRequest request, string user, CancellationToken stop)
+    {
+        string name = Given(request.Queue, "queue");
+        JobQueueInfo info = await node.GetJobQueues().GetAsync(name, stop).ConfigureAwait(false)
+            ?? throw new InvalidOperationException($"There is no queue {name}.");
+        QueueOperator queue = new(node, info, user);
+        Task change = action switch
+        {
+            "pause-queue" => queue.SetPausedAsync(isPaused: true, stop),
+            "resume-queue" => queue.SetPausedAsync(isPaused: false, stop),
+            "retry-failed-jobs" => queue.RetryFailedAsync(stop),
+            "delete-failed-jobs" => queue.DeleteFailedAsync(stop),
+            "retry-queued-job" => ChangeJobAsync(queue.RetryAsync, "That job is no longer failed or scheduled."),
+            "cancel-queued-job" => ChangeJobAsync(queue.CancelAsync, "That job is no longer waiting or running."),
+            "delete-queued-job" => ChangeJobAsync(queue.DeleteAsync, "That job no longer exists."),
+            _ => throw new ArgumentException($"Unknown action '{action}'."),
+        };
+        await change.ConfigureAwait(false);
+
+        async Task ChangeJobAsync(Func<string, CancellationToken, Task<bool>> make, string refusal)
+        {
+            bool isDone = await make(Given(request.Id, "id"), stop).ConfigureAwait(false);
+            if (!isDone)
+                throw new InvalidOperationException(refusal);
+        }
+    }
+
     private static string Given(string? value, string name) =>
         string.IsNullOrEmpty(value) ? throw new ArgumentException($"'{name}' is missing from the request.") : value;
 
@@ -230,6 +272,8 @@ internal sealed class DashboardActions(PaxtorNode node)
         string? Pool = null,
         string? Voter = null,
         string? By = null,
-        DateTimeOffset? Due = null
+        DateTimeOffset? Due = null,
+        string? Queue = null,
+        string? Id = null
     );
 }

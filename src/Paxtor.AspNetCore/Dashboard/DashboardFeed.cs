@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
 using Paxtor.Node;
+using Paxtor.Queues;
 
 namespace Paxtor.AspNetCore.Dashboard;
 
@@ -25,6 +26,7 @@ internal sealed class DashboardFeed(PaxtorNode node, TimeProvider time, ILogger 
         {
             new JsonStringEnumConverter<DashboardRole>(JsonNamingPolicy.CamelCase),
             new JsonStringEnumConverter<ClusterEventKind>(JsonNamingPolicy.CamelCase),
+            new JsonStringEnumConverter<QueuedJobState>(JsonNamingPolicy.CamelCase),
             new JsonStringEnumConverter<ScheduledJobOutcome>(JsonNamingPolicy.CamelCase),
             new JsonStringEnumConverter<ScheduledJobTrigger>(JsonNamingPolicy.CamelCase),
         },
@@ -53,7 +55,7 @@ internal sealed class DashboardFeed(PaxtorNode node, TimeProvider time, ILogger 
     /// <summary>Sends the state to one page, until it is closed.</summary>
     /// <param name="response">The response.</param>
     /// <param name="role">What the user may do.</param>
-    /// <param name="canReadState">Whether the user may read the states of actors.</param>
+    /// <param name="canReadState">Whether the user may read the states of actors and the arguments of jobs.</param>
     /// <param name="cancellationToken">Ends the response.</param>
     public async Task ServeAsync(
         HttpResponse response,

@@ -19,6 +19,8 @@ namespace Paxtor.AspNetCore.Dashboard;
 [JsonSerializable(typeof(NameRows))]
 [JsonSerializable(typeof(NodeRow[]))]
 [JsonSerializable(typeof(PoolRow[]))]
+[JsonSerializable(typeof(QueuedJobRow[]))]
+[JsonSerializable(typeof(QueueRow[]))]
 [JsonSerializable(typeof(Refusal))]
 [JsonSerializable(typeof(RunRow[]))]
 [JsonSerializable(typeof(ServiceRow))]

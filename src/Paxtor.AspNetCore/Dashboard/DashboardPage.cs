@@ -30,6 +30,7 @@ internal sealed class DashboardPage(
         ("icon.svg", "image/svg+xml"),
         ("jobs.js", "text/javascript; charset=utf-8"),
         ("page.js", "text/javascript; charset=utf-8"),
+        ("queues.js", "text/javascript; charset=utf-8"),
         ("states.js", "text/javascript; charset=utf-8"),
     ];
 
@@ -47,6 +48,18 @@ internal sealed class DashboardPage(
         group.MapGet("api/lock", Guard((c, _) => AnswerAsync(c, feed.Keys.GetLockAsync(Key(c), c.RequestAborted))));
         group.MapGet("api/name", Guard((c, _) => AnswerAsync(c, feed.Keys.GetNameAsync(Key(c), c.RequestAborted))));
         group.MapGet("api/job", Guard((c, _) => AnswerAsync(c, RunRow.ReadAsync(node.Jobs, Key(c), c.RequestAborted))));
+        group.MapGet(
+            "api/queue",
+            Guard(
+                (c, _) =>
+                    AnswerAsync(c, QueuedJobRow.ListAsync(node, Key(c), c.Request.Query["state"], c.RequestAborted))
+            )
+        );
+        group.MapGet(
+            "api/queued",
+            Guard((c, _) => AnswerAsync(c, QueuedJobRow.ReadAsync(node, Key(c), c.RequestAborted)))
+        );
+        group.MapGet("api/arguments", GuardState(c => QueuedJobRow.ReadArgumentsAsync(node, Key(c), c.RequestAborted)));
         group.MapGet("api/state", GuardState(c => ActorState.ReadAsync(node, Key(c), c.RequestAborted)));
         group.MapGet("api/states", GuardState(c => StoredActors.FindAsync(node, Query(c).Search, c.RequestAborted)));
         group.MapPost("api/actions/{action}", Guard(actions.RunAsync));
@@ -85,8 +98,8 @@ internal sealed class DashboardPage(
                     : DashboardActions.RefuseAsync(
                         context,
                         StatusCodes.Status403Forbidden,
-                        "Access to the states of actors is denied. To grant it, set CanReadState in the options of "
-                            + "MapPaxtorDashboard."
+                        "Access to the states of actors and the arguments of jobs is denied. To grant it, set "
+                            + "CanReadState in the options of MapPaxtorDashboard."
                     )
         );
 

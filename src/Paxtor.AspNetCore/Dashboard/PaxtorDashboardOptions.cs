@@ -18,8 +18,8 @@ public sealed class PaxtorDashboardOptions
     public Func<HttpContext, DashboardRole?>? RoleOf { get; set; }
 
     /// <summary>
-    /// A function that returns whether a request's user may read actor states and reminders, which are application
-    /// data. It is called only for users who have a role.
+    /// A function that returns whether a request's user may read actor states, reminders and the arguments of queued
+    /// jobs, which are application data. It is called only for users who have a role.
     /// </summary>
     /// <remarks>
     /// <para>By default, no role grants this access. The exception is a browser on the same machine, in the Development
@@ -38,7 +38,7 @@ public enum DashboardRole
     /// <summary>Has read-only access.</summary>
     Viewer = 1,
 
-    /// <summary>May also stop actors, remove permanent actors, control scheduled jobs and drain pool workers.</summary>
+    /// <summary>May also stop actors, remove permanent actors, control jobs and queues, and drain workers.</summary>
     Member = 2,
 
     /// <summary>May also release locks, move actors off a node and replace voters.</summary>

@@ -9,6 +9,7 @@ import {
   nodeLink, number, once, onDraw, patch, patchFocused, place, plain, request, shortName, span, state, table, unknown,
   unreadable, until,
 } from './page.js';
+import { drawQueues, jobsVersion, queuedJobDetail } from './queues.js';
 import { storedActors, storedState } from './states.js';
 
 const views = {
@@ -17,6 +18,7 @@ const views = {
   names: ['Actors', (query) => drawList(names, query)],
   nodes: ['Nodes', (query) => drawList(nodes, query)],
   services: ['Schedules', drawJobs],
+  queues: ['Queues', drawQueues],
   pools: ['Pools', drawPools],
   events: ['Events', () => [h('h1', null, 'Events'), eventList(state.events, true)]],
 };
@@ -25,14 +27,17 @@ function drawPage() {
   const { view: asked, query } = place();
   const view = Object.hasOwn(views, asked) ? asked : 'overview';
   document.title = `${views[view][0]} · ${state.cluster?.cluster ?? 'Paxtor'}`;
-  const isUseful = { pools: state.pools?.length > 0, nodes: allNodes().length > longTable };
+  const isUseful = {
+    queues: state.queues?.length > 0, pools: state.pools?.length > 0, nodes: allNodes().length > longTable,
+  };
   patch($('nav'), Object.entries(views).filter(([name]) => (isUseful[name] ?? true) || name === view).map(
     ([name, [title]]) => h('a', { key: name, href: '#' + name, 'aria-current': name === view && 'page' }, title, badge(name))));
   patch($('.you'), state.you && ['as seen by ', shortName(state.you.node), state.you.role === 'viewer' && ', read only']);
   patch($('.banner'), connectionProblem());
   const main = $('main');
-  if (main.dataset.view !== view) {
-    main.dataset.view = view;
+  const content = view + (query.get('queue') ?? ''); // Each queue is a page of its own.
+  if (main.dataset.view !== content) {
+    main.dataset.view = content;
     if (main.contains(document.activeElement)) main.focus(); // The link that was followed is about to go.
     main.replaceChildren();
     main.scrollTop = 0;
@@ -42,6 +47,10 @@ function drawPage() {
 }
 
 function badge(view) {
+  if (view === 'queues') {
+    const failed = state.queues?.reduce((sum, queue) => sum + queue.failed, 0);
+    return failed > 0 && [' ', h('span', { class: 'count bad' }, `${number(failed)} failed`)];
+  }
   const stuck = state.keys?.deadlocks?.length;
   return view === 'locks' && stuck > 0 && [' ', h('span', { class: 'count bad' }, count(stuck, 'deadlock'))];
 }
@@ -512,7 +521,7 @@ function nothing(isLocks, filter) {
 
 // ── Details ─────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-const details = { node_: nodeDetail, lock_: lockDetail, name_: nameDetail, job_: jobDetail };
+const details = { node_: nodeDetail, lock_: lockDetail, name_: nameDetail, job_: jobDetail, queued_: queuedJobDetail };
 const detail = {}; // kind, key, value: the lock, name or job that is open
 
 function drawDetail(query) {
@@ -529,6 +538,7 @@ function drawDetail(query) {
     return;
   }
   const index = kind === 'job_' ? { version: JSON.stringify(state.services?.find((job) => job.key === key) ?? 0) }
+    : kind === 'queued_' ? { version: jobsVersion() }
     : state.keys?.[kind === 'lock_' ? 'locks' : 'names'];
   if (kind !== 'node_' && detail.version !== index?.version) fetchDetail(index?.version);
   if (isNew && !panel.contains(document.activeElement)) detail.opener = $(':focus');
@@ -538,12 +548,13 @@ function drawDetail(query) {
     h('div', { class: 'head' },
       h('h2', { tabindex: -1, class: kind !== 'node_' && 'key' }, plain(key)),
       h('button', { class: 'plain', 'aria-label': 'Close', onclick: close }, '×')),
-    detail.value?.message ? h('p', { class: 'bad' }, detail.value.message) : details[kind](key, detail.value),
+    detail.value?.message ? h('p', { class: 'bad' }, detail.value.message)
+      : details[kind](key, detail.value, detail.stored),
   ], () => panel.querySelector('h2'));
   if (isNew) panel.querySelector('h2').focus();
 }
 
-const close = () => { location.hash = detailLink({ job_: '' }); };
+const close = () => { location.hash = detailLink({ job_: '', queued_: '' }); };
 
 let detailTurns = 0; // An answer may overtake the one before it.
 
@@ -672,7 +683,9 @@ const replaceVoter = (voter) => () => {
 
 // ── The feed ────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-const parts = ['now', 'you', 'cluster', 'members', 'nodes', 'keys', 'services', 'pools', 'events', 'activity'];
+const parts = [
+  'now', 'you', 'cluster', 'members', 'nodes', 'keys', 'services', 'queues', 'pools', 'events', 'activity',
+];
 const connection = {}; // feed, since: when it was opened, heard: when it last sent something, lost: since when it fails, refused
 
 /** Follows the cluster, while the page is in view. */

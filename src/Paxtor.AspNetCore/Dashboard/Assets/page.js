@@ -1,7 +1,7 @@
 // What all views share: the state, drawing, links, wording, requests and actions. It imports no view.
 
 /** @type {Record<string, any>} */
-export const state = {}; // now, you, cluster, members, nodes, keys, services, pools, events, activity
+export const state = {}; // now, you, cluster, members, nodes, keys, services, queues, pools, events, activity
 /** @type {(selector: string) => any} */
 export const $ = (selector) => document.querySelector(selector);
 const svg = 'http://www.w3.org/2000/svg';

@@ -1,4 +1,4 @@
-// The stored states and reminders of actors. They are application data, and are read only when the user asks.
+// Application data, which is read only when the user asks: actors' states and reminders, and queued jobs' arguments.
 import {
   buttons, count, detailLink, draw, empty, facts, h, now, number, plain, request, state, until,
 } from './page.js';
@@ -34,6 +34,8 @@ async function read(reading, path, prepare = (answer) => answer) {
 /** @param {Reading<unknown>} reading */
 const problemOf = ({ problem }) => problem && h('p', { class: 'bad', role: 'alert' }, problem);
 
+const denied = h('p', { class: 'soft' }, 'Hidden. The option ', h('code', null, 'CanReadState'), ' grants access.');
+
 /**
  * Draws the part of an actor's details that has its state and reminders.
  * @param {string} key
@@ -41,9 +43,7 @@ const problemOf = ({ problem }) => problem && h('p', { class: 'bad', role: 'aler
  */
 export function storedState(key, reading) {
   const title = h('h3', null, 'Stored state');
-  if (!state.you?.canReadState)
-    return h('section', { key: 'state' }, title,
-      h('p', { class: 'soft' }, 'Hidden. The option ', h('code', null, 'CanReadState'), ' grants access.'));
+  if (!state.you?.canReadState) return h('section', { key: 'state' }, title, denied);
   const { answer } = reading;
   const onclick = () => read(reading, `api/state?key=${encodeURIComponent(key)}`, layOut);
   return h('section', { key: 'state' }, title,
@@ -53,20 +53,42 @@ export function storedState(key, reading) {
     answer && [drawValue(answer), drawReminders(answer)]);
 }
 
+/**
+ * Draws the part of a queued job's details that has its arguments.
+ * @param {string} path
+ * @param {Reading<StateText | null>} reading
+ */
+export function jobArguments(path, reading) {
+  const title = h('h3', null, 'Arguments');
+  if (!state.you?.canReadState) return h('section', { key: 'arguments' }, title, denied);
+  const { answer } = reading;
+  const onclick = () =>
+    read(reading, `api/arguments?key=${encodeURIComponent(path)}`, (value) => value && layOutText(value));
+  return h('section', { key: 'arguments' }, title,
+    buttons(h('button', { onclick, 'aria-disabled': reading.isLoading }, answer ? 'Refresh' : 'Show arguments')),
+    problemOf(reading),
+    answer && drawText(answer, 'Arguments', 'paxtor queues show'));
+}
+
 /** @param {ActorState} actor */
 function drawValue({ value, store }) {
   if (store !== undefined)
     return empty('Kept in an external store', 'The states of this class are in the state store ',
       h('code', null, store), '. Look there, or call the actor.');
   if (!value) return empty('No state', 'The actor has not saved one, or has deleted it.');
+  return drawText(value, 'Saved value', 'paxtor state show --raw');
+}
+
+/** @type {(value: StateText, label: string, command: string) => unknown[]} */
+function drawText(value, label, command) {
   return [
     facts(
       ['Size', count(value.bytes, 'byte')],
       ['Format', { json: 'JSON', text: 'Text', binary: 'Binary' }[value.format]],
       ['Version', value.version > 0 && value.version]),
-    h('pre', { tabindex: 0, role: 'group', 'aria-label': 'Saved value' }, value.text),
+    h('pre', { tabindex: 0, role: 'group', 'aria-label': label }, value.text),
     value.shownBytes < value.bytes && h('p', { class: 'soft' },
-      `The first ${count(value.shownBytes, 'byte')}. For all, run `, h('code', null, 'paxtor state show --raw'), '.'),
+      `The first ${count(value.shownBytes, 'byte')}. For all, run `, h('code', null, command), '.'),
   ];
 }
 
@@ -80,11 +102,13 @@ const drawReminders = ({ reminders, reminderCount }) => h('section', null,
     h('p', { class: 'soft' }, schedule)))));
 
 /** @param {ActorState} actor */
-function layOut(actor) {
-  const { value } = actor;
-  if (value?.format === 'json') value.text = indent(value.text);
-  if (value?.format === 'binary') value.text = value.text.replace(/../g, '$& ').replace(/.{24}/g, '$&\n');
-  return actor;
+const layOut = (actor) => ({ ...actor, value: actor.value && layOutText(actor.value) });
+
+/** @param {StateText} value */
+function layOutText(value) {
+  if (value.format === 'json') value.text = indent(value.text);
+  if (value.format === 'binary') value.text = value.text.replace(/../g, '$& ').replace(/.{24}/g, '$&\n');
+  return value;
 }
 
 /**

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Playwright;
+using Paxtor.Queues;
 using Warehouse;
 
 namespace Paxtor.Dashboard.Tests;
@@ -70,6 +71,7 @@ public sealed class Site : IAsyncLifetime, ICollectionFixture<Site>
         Assertions.SetDefaultExpectTimeout((float)Wait.Limit.TotalMilliseconds);
         Task<Shop> cluster = Shop.StartAsync(Map, static services =>
             services
+                .AddJobQueue<string, QueueTests.Mailer>("mail", static o => o.MaxRetries = 0)
                 .AddClusterSingleton<NightlyReport>("report", Schedule.Every(TimeSpan.FromDays(99.5)))
                 .AddClusterSingleton<JobTests.Crawl>("crawl", Schedule.Every(TimeSpan.FromDays(99.5)))
                 .AddClusterSingleton<JobTests.Export>("export", Schedule.Every(TimeSpan.FromDays(99.5)), static o =>

@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Paxtor.AspNetCore.Dashboard;
+using Paxtor.Queues;
 
 namespace Paxtor.AspNetCore.Tests.Dashboard;
 
@@ -88,6 +89,7 @@ public sealed class DashboardGuardTests : IAsyncLifetime
     public async Task EveryAllowedAction_IsRecorded_UnlessItsTargetIsGone()
     {
         node.Admin.Jobs.Register("a", Schedule.Cron("@daily"));
+        await node.GetJobQueue<int>("q").EnqueueAsync(1, new() { Id = "a" });
         await using LockHandle held = await node.Locks.AcquireAsync("a");
         foreach (string action in Actions)
         {
@@ -102,6 +104,8 @@ public sealed class DashboardGuardTests : IAsyncLifetime
                     due = DateTimeOffset.UnixEpoch,
                     voter = "b",
                     by = "c",
+                    queue = "q",
+                    id = "a",
                 }
             );
             if (action is "end-process" or "drain-worker")
@@ -109,6 +113,13 @@ public sealed class DashboardGuardTests : IAsyncLifetime
             else
                 await log.UntilAsync("reports: A dashboard user ");
         }
+    }
+
+    [Fact]
+    public async Task UnknownQueue_IsNotCreated()
+    {
+        Assert.Equal(HttpStatusCode.Conflict, await ActAsync("pause-queue", new { queue = "q" }));
+        Assert.Empty(await node.GetJobQueues().ListAsync());
     }
 
     [Fact]
@@ -139,17 +150,20 @@ public sealed class DashboardGuardTests : IAsyncLifetime
                 $"\"{new string('a', n)}\""
             ),
         ];
+        await node.GetJobQueues().PauseAsync("q");
         foreach (string text in texts)
         {
+            await SendAsync($"/paxtor/api/queued?key=q/{Uri.EscapeDataString(text)}");
             foreach (string route in Routes.Where(static r => r.Contains("/api/", StringComparison.Ordinal)))
             {
-                foreach (string parameter in (string[])["key", "search", "node", "offset", "count", "waiting"])
+                foreach (string parameter in (string[])["key", "search", "node", "offset", "count", "waiting", "state"])
                     await SendAsync($"{route}?{parameter}={Uri.EscapeDataString(text)}");
             }
 
             foreach (string action in Actions)
             {
                 await ActAsync(action, text);
+                await ActAsync(action, new { queue = "q", id = text });
                 await ActAsync(action, new { token = text });
                 await ActAsync(action, new { voter = "test", by = text });
                 await ActAsync(
@@ -162,6 +176,7 @@ public sealed class DashboardGuardTests : IAsyncLifetime
                         pool = text,
                         voter = text,
                         by = text,
+                        queue = text,
                     }
                 );
             }
