@@ -142,6 +142,28 @@ groups:
           summary: A run of job {{ $labels.paxtor_singleton_key }} has not completed an hour after its due time.
           runbook_url: docs/runbook.md#a-scheduled-run-is-late
 
+      # Each node with workers reports the whole queue. If there is none, this alert is silent.
+      - alert: PaxtorQueueLate
+        expr: max by (namespace, paxtor_queue_name) (paxtor_queue_oldest_age_seconds) > 3600
+        labels: { severity: warning }
+        annotations:
+          summary: A due job of queue {{ $labels.paxtor_queue_name }} has waited for more than an hour.
+          runbook_url: docs/runbook.md#queued-jobs-wait-or-fail
+
+      - alert: PaxtorQueuedJobGivenUp
+        expr: |
+          sum by (namespace, paxtor_queue_name) (
+            increase(paxtor_queue_retries_exhausted_total[10m]) > 0
+              or (
+                paxtor_queue_retries_exhausted_total > 0
+                  unless last_over_time(paxtor_queue_retries_exhausted_total[1h] offset 10m)
+              )
+          )
+        labels: { severity: warning }
+        annotations:
+          summary: A job of queue {{ $labels.paxtor_queue_name }} has failed, and is not retried.
+          runbook_url: docs/runbook.md#queued-jobs-wait-or-fail
+
       - alert: PaxtorPermanentActorFails
         expr: max by (namespace, paxtor_cluster_name) (paxtor_name_failing) > 0
         for: 1m

@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Paxtor.Cli.Metrics;
 using Paxtor.Cli.Tests.Processes;
+using Paxtor.Queues;
 
 namespace Paxtor.Cli.Tests.Metrics;
 
@@ -119,7 +120,7 @@ public sealed partial class AlertTests
     private static IEnumerable<string> MetricsOf(string rule) =>
         Name().Matches(rule).Select(static m => m.Value).Where(static name => !Label().IsMatch(name));
 
-    /// <summary>Starts a node with a certificate and a scheduled job.</summary>
+    /// <summary>Starts a node with a certificate, a scheduled job and a job queue.</summary>
     private static async Task<IHost> StartApplicationAsync(TempFolder folder)
     {
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -144,6 +145,7 @@ public sealed partial class AlertTests
             o.Patient();
         });
         builder.Services.AddClusterSingleton<Job>("alerts", Schedule.Every(TimeSpan.FromDays(1)));
+        builder.Services.AddJobQueue<int, Handler>("alerts");
         IHost host = builder.Build();
         await host.StartAsync();
         return host;
@@ -154,6 +156,11 @@ public sealed partial class AlertTests
 
     [GeneratedRegex(@"\bpaxtor_\w+_(?:name|key)\b")]
     private static partial Regex Label();
+
+    private sealed class Handler : IJobHandler<int>
+    {
+        public Task RunAsync(int job, JobAttempt attempt, CancellationToken cancellationToken) => Task.CompletedTask;
+    }
 
     private sealed class Job : BackgroundService
     {

@@ -395,6 +395,34 @@ tests:
         eval_time: 66m
         exp_samples: []
 
+  - name: A queue that two nodes report is late, and later gives up a job
+    interval: 1m
+    input_series:
+      - series: paxtor_queue_oldest_age_seconds{instance="a", paxtor_queue_name="q"}
+        values: 3590 3650 0x10
+      - series: paxtor_queue_oldest_age_seconds{instance="b", paxtor_queue_name="q"}
+        values: 3590 3650 0x10
+      - series: paxtor_queue_retries_exhausted_total{instance="a", paxtor_queue_name="q"}
+        values: 0x7 1x15
+    promql_expr_test:
+      - expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 0m
+        exp_samples: []
+      - expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 1m
+        exp_samples:
+          - { value: 1, labels: '{alertname="PaxtorQueueLate", paxtor_queue_name="q"}' }
+      - expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples: []
+      - expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+        exp_samples:
+          - { value: 1, labels: '{alertname="PaxtorQueuedJobGivenUp", paxtor_queue_name="q"}' }
+      - expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: []
+
   - name: A permanent actor keeps failing
     interval: 1m
     input_series:

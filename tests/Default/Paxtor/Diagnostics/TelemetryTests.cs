@@ -83,6 +83,7 @@ public sealed partial class TelemetryTests
         RuntimeHelpers.RunClassConstructor(typeof(SingletonMetrics).TypeHandle);
         RuntimeHelpers.RunClassConstructor(typeof(RemotingMetrics).TypeHandle);
         RuntimeHelpers.RunClassConstructor(typeof(Paxtor.Names.NameMetrics).TypeHandle);
+        RuntimeHelpers.RunClassConstructor(typeof(Paxtor.Queues.QueueTelemetry).TypeHandle);
         string[] expected =
         [
             "paxtor.lock.wait.duration",
@@ -149,7 +150,7 @@ public sealed partial class TelemetryTests
 
     [GeneratedRegex(
         @"\bpaxtor_(?!postgresql|node|cluster|lock_outcome|session_loss|exit_kind|"
-            + "singleton_(key|outcome)|build_v|callback_k)[a-z_]+"
+            + "singleton_(key|outcome)|queue_(name|state|outcome)|build_v|callback_k)[a-z_]+"
     )]
     private static partial Regex Queried();
 }

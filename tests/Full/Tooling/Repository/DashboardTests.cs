@@ -24,6 +24,9 @@ public sealed partial class DashboardTests
         "paxtor_session_loss",
         "paxtor_singleton_key",
         "paxtor_singleton_outcome",
+        "paxtor_queue_name",
+        "paxtor_queue_state",
+        "paxtor_queue_outcome",
         "paxtor_exit_kind",
         "paxtor_build_version",
         "paxtor_callback_kind",
@@ -115,6 +118,7 @@ public sealed partial class DashboardTests
                     "Paxtor",
                     "Paxtor.Etcd",
                     "Paxtor.PostgreSql",
+                    "Paxtor.Queues",
                 ]
         )
         {
