@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Npgsql;
 using Paxtor.Queues;
 
@@ -55,7 +56,8 @@ internal sealed class JobFenceExpiry(TimeProvider time)
             }
             catch (Exception e) when (e is NpgsqlException or ObjectDisposedException)
             {
-                // The rows do no harm until the next try. A guard has no logger, but the server logs what it refuses.
+                // The rows do no harm until the next try. A guard has no logger.
+                Trace.TraceWarning($"Paxtor could not delete old jobs' rows from {table}: {e.Message}");
             }
         }
     }
