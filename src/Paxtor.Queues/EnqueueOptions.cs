@@ -20,8 +20,8 @@ public sealed record EnqueueOptions
 
     /// <summary>Whether the job replaces one with the same <see cref="Id"/>, which is required.</summary>
     /// <remarks>
-    /// A running attempt ends first, and is not cancelled. If a recurring job's schedule and key are unchanged, only
-    /// its arguments are replaced, so registering it at each start neither postpones nor skips a run.
+    /// A running attempt ends first, and is neither cancelled nor retried. If a recurring job's schedule and key are
+    /// unchanged, only its arguments are replaced, so registering it at each start neither postpones nor skips a run.
     /// </remarks>
     public bool Replace { get; init; }
 }

@@ -26,11 +26,15 @@ public interface IJobQueues
     Task<QueuedJob?> GetJobAsync(string queue, string id, CancellationToken cancellationToken = default);
 
     /// <summary>Makes a failed or scheduled job due now. A failed one gets all its retries again.</summary>
+    /// <remarks>For a recurring job that waits for its due time, this is an extra run.</remarks>
     /// <returns>False if there is no such job, or it is in another state.</returns>
     Task<bool> RetryAsync(string queue, string id, CancellationToken cancellationToken = default);
 
     /// <summary>Moves a job to the failed list. A recurring one only skips its current or next run.</summary>
-    /// <remarks>A running job's token is cancelled, and it stays running until its handler returns.</remarks>
+    /// <remarks>
+    /// A running job's token is cancelled, and it stays running until its handler returns. A job that was enqueued to
+    /// replace it still follows.
+    /// </remarks>
     /// <returns>False if there is no such job, or it has already failed or completed.</returns>
     Task<bool> CancelAsync(string queue, string id, CancellationToken cancellationToken = default);
 

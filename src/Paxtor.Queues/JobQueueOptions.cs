@@ -17,8 +17,9 @@ public sealed class JobQueueOptions
     /// default is 1. Jobs without a key have no limit.
     /// </summary>
     /// <remarks>
-    /// With 1, a key's jobs run in the order in which they became due, and wait for each other's retries. A changed
-    /// limit applies to a key once one of its jobs starts or ends; those that are already ready still run.
+    /// With 1, a key's jobs run in the order in which they were enqueued, and wait for each other's retries. A delayed
+    /// job takes its place once a node with workers finds it due. A changed limit applies to a key once one of its jobs
+    /// starts or ends; those that are already ready still run.
     /// </remarks>
     public int LimitPerKey { get; set; } = 1;
 

@@ -49,7 +49,7 @@ internal static partial class QueueLog
     [LoggerMessage(
         EventId = 704,
         Level = LogLevel.Warning,
-        Message = "The job {Job} of the queue {Queue} threw an exception after it was cancelled."
+        Message = "The job {Job} of the queue {Queue} threw an exception after it was cancelled or replaced."
     )]
     public static partial void ThrewWhenCancelled(ILogger log, Exception error, string job, string queue);
 

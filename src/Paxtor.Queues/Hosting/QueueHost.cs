@@ -8,8 +8,8 @@ namespace Paxtor.Queues;
 /// <summary>Runs a queue's workers from the moment at which the host has started until it begins to stop.</summary>
 /// <param name="hosted">The node.</param>
 /// <param name="queue">The queue.</param>
-/// <param name="binder">Null if this node only enqueues.</param>
-internal sealed class QueueHost(HostedNode hosted, JobQueue queue, JobBinder? binder)
+/// <param name="createBinder">Takes what to call if the services are disposed. Returns null without a handler.</param>
+internal sealed class QueueHost(HostedNode hosted, JobQueue queue, Func<Action, JobBinder?> createBinder)
     : IHostedLifecycleService,
         IAsyncDisposable,
         IDisposable
@@ -29,6 +29,7 @@ internal sealed class QueueHost(HostedNode hosted, JobQueue queue, JobBinder? bi
     /// <summary>Needs no quorum.</summary>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
+        JobBinder? binder = createBinder(CancelAttempts);
         if (binder is null || queue.Options.Workers == 0 || !hosted.RunsServices)
             return;
         QueueWorkers created = await queue

@@ -10,7 +10,7 @@ namespace Paxtor.Queues;
 internal sealed class QueueRegistration(string name, Type jobType, string cluster)
 {
     private Type? handlerType;
-    private Func<IServiceProvider, JobBinder>? createBinder;
+    private Func<IServiceProvider, Action, JobBinder>? createBinder;
 
     public string Name => name;
 
@@ -49,10 +49,8 @@ internal sealed class QueueRegistration(string name, Type jobType, string cluste
         services.TryAddKeyedSingleton(cluster.Length == 0 ? null : cluster, (s, _) =>
             queue.NodeOf(s).Node.GetJobQueues()
         );
-        services.AddSingleton<IHostedService>(s => new QueueHost(
-            queue.NodeOf(s),
-            queue.Resolve(s),
-            queue.createBinder?.Invoke(s)
+        services.AddSingleton<IHostedService>(s => new QueueHost(queue.NodeOf(s), queue.Resolve(s), onDisposed =>
+            queue.createBinder?.Invoke(s, onDisposed)
         ));
         return queue;
     }
@@ -65,27 +63,41 @@ internal sealed class QueueRegistration(string name, Type jobType, string cluste
         if (handlerType is not null && handlerType != typeof(THandler))
             throw Conflict("handler");
         handlerType = typeof(THandler);
-        createBinder = services =>
+        createBinder = (services, onDisposed) =>
         {
             JobQueue<TJob> queue = (JobQueue<TJob>)Resolve(services);
             IServiceScopeFactory scopes = services.GetRequiredService<IServiceScopeFactory>();
             return arguments =>
             {
                 TJob job = queue.Deserialize(arguments);
-                return (attempt, token) => RunInScopeAsync<TJob, THandler>(scopes, job, attempt, token);
+                return (attempt, token) => RunInScopeAsync<TJob, THandler>(scopes, onDisposed, job, attempt, token);
             };
         };
     }
 
     private static async Task RunInScopeAsync<TJob, THandler>(
         IServiceScopeFactory scopes,
+        Action onDisposed,
         TJob job,
         JobAttempt attempt,
         CancellationToken cancellationToken
     )
         where THandler : class, IJobHandler<TJob>
     {
-        AsyncServiceScope scope = scopes.CreateAsyncScope();
+        AsyncServiceScope scope;
+        try
+        {
+            scope = scopes.CreateAsyncScope();
+        }
+        catch (ObjectDisposedException)
+        {
+            // The host is being disposed without a stop, and it is not this queue's turn yet. As a failure of the job,
+            // this would cost the whole backlog an attempt.
+            onDisposed();
+            await Task.Delay(Timeout.Infinite, cancellationToken).ConfigureAwait(false);
+            throw;
+        }
+
         await using (scope.ConfigureAwait(false))
         {
             THandler handler = scope.ServiceProvider.GetRequiredService<THandler>();

@@ -73,15 +73,10 @@ internal static class JobTransitions
     {
         if (job?.Stage != JobStage.Ready || moment.IsPaused)
             return job;
-
-        // Several missed due times result in one run, for the latest.
-        long due = job.Due;
-        if (job.Recurrence is not null && job.Attempts == 0)
-            due = StoredTime.Write(job.Recurrence.Latest(StoredTime.Read(due), StoredTime.Read(moment.Now)));
         return job with
         {
             Stage = JobStage.Running,
-            Due = due,
+            Due = LatestDue(job, moment),
             At = moment.Now,
             Attempts = job.Attempts + 1,
             Lease = lease,
@@ -137,7 +132,9 @@ internal static class JobTransitions
         if (job?.Stage is not (JobStage.Failed or JobStage.Scheduled))
             return job;
         int attempts = job.Stage == JobStage.Failed ? 0 : job.Attempts;
-        return MakeDue(job with { Attempts = attempts, Due = Math.Min(job.Due, moment.Now) }, moment);
+        if (job.Due > moment.Now)
+            job = job with { Due = moment.Now, NextDue = job.Recurrence is null ? 0 : job.Due };
+        return MakeDue(job with { Attempts = attempts }, moment);
     }
 
     public static StoredJob? Cancel(StoredJob? job, Moment moment)
@@ -149,11 +146,19 @@ internal static class JobTransitions
             {
                 Stop = JobStop.Cancel,
             }
-            : GiveUp(job with { Error = CancelledError }, moment);
+            : GiveUp(job with { Error = CancelledError, Due = LatestDue(job, moment) }, moment);
     }
 
     public static StoredJob? Delete(StoredJob? job) =>
         job?.Stage == JobStage.Running ? job with { Stop = JobStop.Delete, Successor = null } : null;
+
+    /// <summary>Several missed due times result in one run, for the latest.</summary>
+    private static long LatestDue(StoredJob job, Moment moment)
+    {
+        if (job.Recurrence is null || job.Attempts > 0 || job.NextDue != 0)
+            return job.Due;
+        return StoredTime.Write(job.Recurrence.Latest(StoredTime.Read(job.Due), StoredTime.Read(moment.Now)));
+    }
 
     private static bool IsExpired(StoredJob job, Moment moment) =>
         job.Stage == JobStage.Completed && job.At <= moment.Now;
@@ -212,11 +217,19 @@ internal static class JobTransitions
 
     private static StoredJob Recur(StoredJob job, Schedule schedule, Moment moment)
     {
-        DateTimeOffset? next = schedule.Next(StoredTime.Read(job.Due));
+        DateTimeOffset? next = StoredTime.ReadOrNull(job.NextDue) ?? schedule.Next(StoredTime.Read(job.Due));
         if (next is null)
             return Fail(job with { Error = schedule.Problem ?? "The schedule has no further due time." }, moment);
         long due = StoredTime.Write(next);
-        return job with { Stage = JobStage.Scheduled, Due = due, At = due, Attempts = 0, IsAdmitted = false };
+        return job with
+        {
+            Stage = JobStage.Scheduled,
+            Due = due,
+            NextDue = 0,
+            At = due,
+            Attempts = 0,
+            IsAdmitted = false,
+        };
     }
 
     /// <summary>Also replaces halves of surrogate pairs, which UTF-8 cannot hold.</summary>

@@ -192,6 +192,8 @@ internal sealed class QueueWorkers
             Release(id, result.Stored);
             if (!result.IsChanged)
                 QueueLog.Stale(queue.Log, attempt.Error, id, queue.Keys.Name);
+            else if (attempt.Error is not null && string.IsNullOrEmpty(result.Job?.Error))
+                QueueLog.ThrewWhenCancelled(queue.Log, attempt.Error, id, queue.Keys.Name);
             else if (attempt.Error is not null)
                 ReportFailure(result.Job, attempt.Error);
         }

@@ -53,6 +53,9 @@ internal sealed record StoredJob
     /// <summary>The due time of the current run. Retries keep it.</summary>
     public long Due { get; init; }
 
+    /// <summary>During an extra run of a recurring job, its next regular due time; otherwise 0.</summary>
+    public long NextDue { get; init; }
+
     /// <summary>
     /// The time by which its stage's index is sorted: when a scheduled or completed job leaves that stage, and when any
     /// other has entered it.
@@ -111,6 +114,7 @@ internal sealed record StoredJob
             TraceParent = read.TraceParent,
             Enqueued = StoredTime.Check(read.Enqueued),
             Due = StoredTime.Check(read.Due),
+            NextDue = StoredTime.Check(read.NextDue),
             At = StoredTime.Check(read.At),
             Order = read.Order,
             Place = read.Place,
@@ -137,6 +141,7 @@ internal sealed record StoredJob
             TraceParent = TraceParent,
             Enqueued = Enqueued,
             Due = Due,
+            NextDue = NextDue,
             At = At,
             Order = Order,
             Place = Place,

@@ -44,6 +44,35 @@ public sealed class AttemptTests : QueueCluster
     }
 
     [Fact]
+    public async Task ExtraRunAndCancellation_KeepTheRhythmOfARecurringJob()
+    {
+        await StartAsync();
+        await AddAsync("a", schedule: Schedule.Every(2 * Hour));
+        DateTimeOffset? regular = (await JobAsync("a")).NextAttemptAt;
+        await Cluster.AdvanceAsync(Hour);
+        await Queues.RetryAsync(Name, "a");
+        (await NextAsync()).Return();
+        Assert.Equal(regular, (await UntilAsync("a", QueuedJobState.Scheduled)).NextAttemptAt);
+
+        await Queues.PauseAsync(Name);
+        await Cluster.AdvanceAsync(10 * Hour);
+        await Queues.CancelAsync(Name, "a");
+        Assert.Equal(regular + (10 * Hour), (await JobAsync("a")).NextAttemptAt);
+    }
+
+    [Fact]
+    public async Task ErrorOfAReplacedJob_IsLogged()
+    {
+        await StartAsync();
+        await AddAsync("a");
+        Run run = await NextAsync();
+        await AddAsync("next", options: new() { Id = "a", Replace = true });
+        run.Throw("broken");
+        await NextAsync("next");
+        await Log.UntilAsync("broken");
+    }
+
+    [Fact]
     public async Task TimedOutAttempt_IsCancelled_AndNoOtherStartsUntilItReturns()
     {
         await StartAsync("a", static o => o.RunTimeout = Hour);

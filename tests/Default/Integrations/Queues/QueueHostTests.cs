@@ -74,6 +74,21 @@ public sealed class QueueHostTests : QueueCluster
     }
 
     [Fact]
+    public async Task HostThatIsDisposedWithoutAStop_FailsNoJob()
+    {
+        SlowDisposal slow = new();
+        IHost host = Build("a", static o => o.MaxRetries = 0, services => services.AddSingleton(_ => slow));
+        await host.StartAsync();
+        host.Services.GetRequiredService<SlowDisposal>();
+        ValueTask disposed = ((IAsyncDisposable)host).DisposeAsync();
+        await AddAsync("a");
+        await Wait.UntilAsync(async () => await JobAsync("a") is { Node: not null, State: not QueuedJobState.Running });
+        slow.SetResult();
+        await disposed;
+        Assert.Equal(QueuedJobState.Ready, (await JobAsync("a")).State);
+    }
+
+    [Fact]
     public async Task WrongRegistrations_SayWhatToChange()
     {
         Exception error = await Assert.ThrowsAsync<PaxtorConfigurationException>(() =>
@@ -149,6 +164,11 @@ public sealed class QueueHostTests : QueueCluster
                 $"{instrument.Name["paxtor.queue.".Length..]} {string.Join(' ', tags.ToArray().Select(static t => t.Value))}";
             highest.AddOrUpdate(key, value, (_, old) => Math.Max(old, value));
         }
+    }
+
+    private sealed class SlowDisposal : TaskCompletionSource, IAsyncDisposable
+    {
+        public ValueTask DisposeAsync() => new(Task);
     }
 
     private sealed class SlowStart : IHostedService

@@ -10,7 +10,12 @@ public sealed class FullStoreTests
 {
     private readonly SimulatedCluster cluster = new(
         new Simulation(1),
-        new SimulatedClusterOptions { Voters = 1, Clients = 1, Processes = new ProcessOptions() }
+        new SimulatedClusterOptions
+        {
+            Voters = 1,
+            Clients = 1,
+            Processes = new ProcessOptions(),
+        }
     )
     {
         AdjustVoter = static options => options with { StoreBytesMax = 200_000 },
