@@ -81,7 +81,7 @@ public sealed class JobQueueRaceTests
         Assert.InRange(scene.Audit.Jobs.Count, 30, 103);
     }
 
-    /// <summary>Two nodes under the checks of the random runs. Each step runs until they have had time to react.</summary>
+    /// <summary>Two nodes under the checks of the random runs. Each step runs until they have reacted.</summary>
     private sealed class Scene
     {
         private readonly RunState run;

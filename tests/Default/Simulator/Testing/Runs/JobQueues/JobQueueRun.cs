@@ -127,7 +127,7 @@ internal sealed class JobQueueRun
         Work(TimedPhase);
     }
 
-    /// <summary>Sends requests in bursts, since races need several at once, and a missed signal needs silence.</summary>
+    /// <summary>Sends requests in bursts: races need several at once, and a missed signal needs silence.</summary>
     private void Work(TimeSpan span)
     {
         TimeSpan end = run.Simulation.Now + span;

@@ -41,7 +41,7 @@ internal sealed class Promptness(RunState run, QueueAudit audit, List<QueueNode>
             {
                 bool canClaim = node.HasFreeWorker && !audit.IsPaused && !node.Handling.Contains(job.Id);
                 if (job.Stage == JobStage.Ready && canClaim)
-                    yield return $"{job.Id} is ready (at {job.At}) while {name} is free (after {node.HandlersStarted} jobs)";
+                    yield return $"{job.Id} is ready ({job.At}) while {name} is free ({node.HandlersStarted} done)";
                 if (job.Stage == JobStage.Scheduled && job.At <= node.Client.Queue.Now)
                     yield return $"{job.Id} stays scheduled (for {job.At}) although it is due on {name}";
                 if (job.Stage == JobStage.Running && audit.Running[job.Id].IsOrphan)

@@ -130,7 +130,7 @@ internal sealed class QueueNode
         }
     }
 
-    /// <summary>Its text is stored. A stack trace depends on what the JIT has inlined, so seeds would not replay.</summary>
+    /// <summary>Its text is stored. A stack trace depends on the JIT, so seeds would not replay.</summary>
     private sealed class PlannedException : Exception
     {
         public override string ToString() => "It fails as planned.";
