@@ -21,11 +21,22 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey stamps, int? limitP
     /// <summary>The most operations that a transaction has apart from those of its changes.</summary>
     private const int FixedOperations = 6;
 
+    /// <summary>The longest time that a batch waits for the <see cref="expected"/> changes.</summary>
+    private static readonly TimeSpan GatherTime = TimeSpan.FromMilliseconds(2);
+
     private readonly Queue<JobChange> pending = [];
     private readonly LoopAutoResetEvent pause = new(queue.Loop);
+    private readonly LoopAutoResetEvent gathered = new(queue.Loop);
     private StoreKey stripe = RandomStripe(queue);
     private long order;
     private bool isWriting;
+
+    /// <summary>
+    /// The size of the next batch if each caller that the last one answered comes back at once, as busy ones do.
+    /// Without waiting for them, the fastest would get a commit to itself, and the others would wait for two.
+    /// </summary>
+    private int expected;
+    private bool isGathering;
 
     /// <summary>The most changes in the next batch. A retry takes no new ones, which could conflict in turn.</summary>
     private int batchLimit = int.MaxValue;
@@ -36,10 +47,15 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey stamps, int? limitP
     /// <summary>How long a change that has no <see cref="JobChange.Session"/> waits for an unavailable store.</summary>
     public TimeSpan Patience { get; init; }
 
+    /// <summary>A change takes at least two operations: for the record and its index entry.</summary>
+    private int MaxChanges => Math.Clamp((queue.Store.Limits.MaxOperations - FixedOperations) / 2, 1, batchLimit);
+
     public void Submit(JobChange change)
     {
         change.SubmittedAt = queue.Loop.Time.GetTimestamp();
         pending.Enqueue(change);
+        if (isGathering && pending.Count == expected)
+            gathered.Set();
         if (isWriting)
             return;
         isWriting = true;
@@ -57,6 +73,7 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey stamps, int? limitP
         RetryBackoff backoff = new(queue.Loop.Random);
         while (pending.Count > 0)
         {
+            await GatherAsync().ConfigureAwait(false);
             JobChange[] changes = NextChanges();
             try
             {
@@ -94,12 +111,19 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey stamps, int? limitP
         isWriting = false;
     }
 
+    private async ValueTask GatherAsync()
+    {
+        isGathering = pending.Count < expected;
+        if (isGathering)
+            await gathered.WaitAsync(GatherTime).ConfigureAwait(false);
+        isGathering = false;
+        expected = 0;
+    }
+
     /// <summary>Returns the first changes, up to one that is no longer wanted.</summary>
     private JobChange[] NextChanges()
     {
-        // A change takes at least two operations: for the record and its index entry.
-        int most = Math.Clamp((queue.Store.Limits.MaxOperations - FixedOperations) / 2, 1, batchLimit);
-        return [.. pending.Take(most).TakeWhile(IsWanted)];
+        return [.. pending.Take(MaxChanges).TakeWhile(IsWanted)];
 
         static bool IsWanted(JobChange change) =>
             !change.Cancellation.IsCancellationRequested && change.Session?.IsValid != false;
@@ -205,6 +229,7 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey stamps, int? limitP
     {
         for (int i = 0; i < batch.Count; i++)
             Dequeue();
+        expected = Math.Min(pending.Count + batch.Count, MaxChanges);
         batch.Complete(revision, response);
     }
 

@@ -1,4 +1,3 @@
-using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 using Paxtor.Sessions;
 using Paxtor.Store;
@@ -9,16 +8,11 @@ namespace Paxtor.Queues;
 /// <remarks>A worker is only a number. Its completion and its next claim share a commit.</remarks>
 internal sealed class QueueWorkers
 {
-    /// <summary>How long a returned attempt waits for the other running ones, so that they share a commit.</summary>
-    private static readonly TimeSpan GatherTime = TimeSpan.FromMilliseconds(1);
-
     private readonly QueueStore queue;
     private readonly JobQueueOptions options;
     private readonly JobBinder binder;
     private readonly Stack<int> free;
-    private readonly LoopTimer gatherTimer;
     private readonly LoopAutoResetEvent released;
-    private readonly List<RunningAttempt> returned = [];
 
     /// <summary>The attempts whose handlers have not returned, by worker.</summary>
     private readonly Dictionary<int, RunningAttempt> running = [];
@@ -38,7 +32,6 @@ internal sealed class QueueWorkers
         this.options = options;
         this.binder = binder;
         free = new Stack<int>(Enumerable.Range(0, options.Workers));
-        gatherTimer = queue.Loop.CreateTimer(_ => RecordReturned(), null);
         released = new LoopAutoResetEvent(queue.Loop);
         Writer = new QueueWriter(queue, queue.Keys.Workers, options.LimitPerKey);
         Scanner = new ReadyScanner(queue, options.Workers, Dispatch);
@@ -52,6 +45,8 @@ internal sealed class QueueWorkers
     public QueueUpkeep Upkeep { get; }
 
     public IReadOnlyCollection<RunningAttempt> Running => running.Values;
+
+    private bool IsClaiming => free.Count + running.Count < options.Workers;
 
     public void Start() => Upkeep.Start();
 
@@ -79,7 +74,8 @@ internal sealed class QueueWorkers
         Session? session = queue.Node.Sessions.Valid;
         if (session is null || isStopping || queue.Head.IsPaused)
             return;
-        while (free.Count > 0 && Scanner.TryTake(out JobVersion ready))
+        // While this node's claims are on their way, so are those of the others, whose jobs then only seem ready.
+        while (free.Count > 0 && Scanner.TryTake(mayTakeOthers: !IsClaiming, out JobVersion ready))
         {
             if (!held.TryGetValue(ready.Job!.Id, out JobVersion skipped))
                 Claim(session, ready, free.Pop());
@@ -147,31 +143,17 @@ internal sealed class QueueWorkers
             if (isCancelled)
                 attempt.Cancel(AttemptEnd.ShutDown);
             attempt.Start(binder, options.RunTimeout, OnReturned);
+            Dispatch();
         }
     }
 
     private void OnReturned(RunningAttempt attempt)
     {
         running.Remove(attempt.Job.Worker);
-        returned.Add(attempt);
-        if (running.Count == 0)
-            RecordReturned();
-        else if (returned.Count == 1)
-            gatherTimer.Arm(GatherTime);
-    }
-
-    private void RecordReturned()
-    {
-        gatherTimer.Cancel();
-        foreach (RunningAttempt attempt in returned)
-        {
-            RecordEnd(attempt);
-            // The writer keeps the order, so the worker's next claim cannot be committed before this end.
-            free.Push(attempt.Job.Worker);
-            Dispatch();
-        }
-
-        returned.Clear();
+        RecordEnd(attempt);
+        // The writer keeps the order, so the worker's next claim cannot be committed before this end.
+        free.Push(attempt.Job.Worker);
+        Dispatch();
     }
 
     private void RecordEnd(RunningAttempt attempt)

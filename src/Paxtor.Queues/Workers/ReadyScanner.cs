@@ -64,7 +64,7 @@ internal sealed class ReadyScanner(QueueStore queue, int workers, Action onFound
     }
 
     /// <summary>Returns a job that was ready a moment ago.</summary>
-    public bool TryTake(out JobVersion job)
+    public bool TryTake(bool mayTakeOthers, out JobVersion job)
     {
         // A pass that has offered nothing yet continues, or a store that is slower than a period would starve it.
         bool mayHaveNewShare = pass.Period != Period || (IsDry && missedFrom is not null);
@@ -77,7 +77,7 @@ internal sealed class ReadyScanner(QueueStore queue, int workers, Action onFound
             missedFrom = null;
         }
 
-        if (IsDry)
+        if (IsDry && mayTakeOthers)
             pass.TakeFromOthers(readAhead);
         bool isFound = pass.Jobs.TryDequeue(out job);
         pass.HasOffered |= isFound;
