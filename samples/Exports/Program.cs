@@ -1,5 +1,5 @@
 using Paxtor;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 
 // Exports in a job queue: at most three at a time for each tenant, on whichever instances have a free worker.
 //

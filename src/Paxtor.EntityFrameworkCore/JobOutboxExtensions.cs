@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 
 namespace Paxtor.EntityFrameworkCore;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Npgsql;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 
 namespace Paxtor.PostgreSql;
 

@@ -3,7 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Paxtor.Bench.Reporting;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 
 namespace Paxtor.Bench.Queues;
 

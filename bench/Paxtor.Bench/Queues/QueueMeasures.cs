@@ -8,6 +8,7 @@ internal sealed class QueueMeasures(QueueSystem system, QueueStore store, QueueP
 {
     public const int SmallBacklog = 10_000;
     private const int Enqueuers = 60;
+    private const int SteadyRate = 200;
 
     /// <summary>Paxtor batches concurrent calls, so more callers build a backlog sooner. That is not timed.</summary>
     private const int BatchedEnqueuers = 1_000;
@@ -68,6 +69,7 @@ internal sealed class QueueMeasures(QueueSystem system, QueueStore store, QueueP
     public async Task LocksAsync()
     {
         AddP99(QueueRow.IdleLock, await queue.MeasureLocksAsync(AllRounds));
+        AddP99($"lock beside {SteadyRate} jobs/s, p99 ms", await LocksBesideFlowAsync(AllRounds, SteadyRate));
         AddP99(QueueRow.BusyLock, await LocksBesideFlowAsync(AllRounds));
     }
 
@@ -171,16 +173,23 @@ internal sealed class QueueMeasures(QueueSystem system, QueueStore store, QueueP
         return (after.Ran - before) / Stopwatch.GetElapsedTime(begun, after.LastRunAt).TotalSeconds;
     }
 
-    private async Task<Latencies> LocksBesideFlowAsync(TimeSpan time)
+    private async Task<Latencies> LocksBesideFlowAsync(TimeSpan time, int? rate = null)
     {
         Task<Latencies> locks = queue.MeasureLocksAsync(time);
-        await Task.WhenAll(locks, EnqueueForAsync(time));
+        await Task.WhenAll(locks, EnqueueForAsync(time, rate));
         await queue.FinishAsync();
         return await locks;
     }
 
-    private Task EnqueueForAsync(TimeSpan time) =>
-        queue.EnqueueAsync(new QueueRequest(QueueCommand.Enqueue) { Time = time, Callers = Enqueuers });
+    private Task EnqueueForAsync(TimeSpan time, int? rate = null) =>
+        queue.EnqueueAsync(
+            new QueueRequest(QueueCommand.Enqueue)
+            {
+                Time = time,
+                Callers = Enqueuers,
+                Rate = rate,
+            }
+        );
 
     private void AddP99(string what, Latencies times) => Add(what, times.At(0.99) / 1e3);
 

@@ -1,7 +1,7 @@
+using Paxtor.JobQueues;
 using Paxtor.Node;
 using Paxtor.Pools;
 using Paxtor.Processes;
-using Paxtor.Queues;
 
 namespace Paxtor.AspNetCore.Dashboard;
 

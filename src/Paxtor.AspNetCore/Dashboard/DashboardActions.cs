@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using Paxtor.Coordination;
+using Paxtor.JobQueues;
 using Paxtor.Pools;
-using Paxtor.Queues;
 using Paxtor.Transport;
 
 namespace Paxtor.AspNetCore.Dashboard;

@@ -5,8 +5,8 @@ using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Logging;
+using Paxtor.JobQueues;
 using Paxtor.Node;
-using Paxtor.Queues;
 
 namespace Paxtor.AspNetCore.Dashboard;
 

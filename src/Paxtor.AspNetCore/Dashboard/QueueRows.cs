@@ -1,5 +1,5 @@
 using Paxtor.Foundation.Text;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 
 namespace Paxtor.AspNetCore.Dashboard;
 

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
+using Paxtor.JobQueues;
 using Paxtor.Names;
 using Paxtor.Node;
-using Paxtor.Queues;
 using Paxtor.Quorum.Backup;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Storage;

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 
 namespace Paxtor.EntityFrameworkCore;
 

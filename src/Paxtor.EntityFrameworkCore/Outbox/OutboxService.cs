@@ -3,7 +3,7 @@ using System.Transactions;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 
 namespace Paxtor.EntityFrameworkCore;
 

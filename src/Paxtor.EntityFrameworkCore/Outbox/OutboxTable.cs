@@ -4,7 +4,7 @@ using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Metadata;
 using Microsoft.EntityFrameworkCore.Metadata.Builders;
 using Microsoft.EntityFrameworkCore.Storage;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 using Row = System.Collections.Generic.Dictionary<string, object>;
 
 namespace Paxtor.EntityFrameworkCore;

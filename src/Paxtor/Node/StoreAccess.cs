@@ -1,9 +1,9 @@
 using System.Text;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
+using Paxtor.JobQueues;
 using Paxtor.Locks;
 using Paxtor.Names;
-using Paxtor.Queues;
 using Paxtor.Quorum.History;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Voter;

@@ -1,7 +1,7 @@
 using Paxtor.Coordination;
 using Paxtor.Sessions;
 
-namespace Paxtor.Queues;
+namespace Paxtor.JobQueues;
 
 /// <summary>The key under which guards know the fencing tokens of a queued job.</summary>
 internal static class JobFence

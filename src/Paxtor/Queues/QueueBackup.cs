@@ -2,7 +2,7 @@ using System.Text;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
 
-namespace Paxtor.Queues;
+namespace Paxtor.JobQueues;
 
 /// <summary>Makes consistent queues of job records that a backup has read at different moments.</summary>
 internal static class QueueBackup

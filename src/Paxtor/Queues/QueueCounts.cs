@@ -1,4 +1,4 @@
-namespace Paxtor.Queues;
+namespace Paxtor.JobQueues;
 
 /// <summary>The number of jobs in each stage, and their <see cref="StoredJob.Size"/>.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Text;
 using Paxtor.Coordination;
 
-namespace Paxtor.Queues;
+namespace Paxtor.JobQueues;
 
 /// <summary>The keys of one job queue.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using System.Text;
 using Paxtor.Foundation.Wire;
 using Paxtor.Store;
 
-namespace Paxtor.Queues;
+namespace Paxtor.JobQueues;
 
 /// <summary>Where a job is in its life. The numbers are stored, and are those of <c>QueuedJobState</c>.</summary>
 internal enum JobStage

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Hosting;
 using Paxtor.Etcd;
+using Paxtor.JobQueues;
 using Paxtor.PostgreSql;
-using Paxtor.Queues;
 
 namespace Paxtor.Workers;
 

@@ -52,7 +52,12 @@ internal sealed class QueueLoop(IBenchQueue queue)
         async Task CallAsync(int caller)
         {
             for (long i = caller; i < request.Jobs && HasTime(); i += request.Callers)
+            {
+                TimeSpan early = TimeSpan.FromSeconds((double)i / request.Rate ?? 0) - Stopwatch.GetElapsedTime(begun);
+                if (early > TimeSpan.Zero)
+                    await Task.Delay(early);
                 await enqueue(NextJob());
+            }
         }
 
         bool HasTime() => Stopwatch.GetElapsedTime(begun) < request.Time;

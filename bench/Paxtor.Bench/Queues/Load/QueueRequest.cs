@@ -11,6 +11,9 @@ internal sealed record QueueRequest(QueueCommand Command)
 
     public int Callers { get; init; }
 
+    /// <summary>The jobs per second of all callers together; null for as many as they can.</summary>
+    public int? Rate { get; init; }
+
     public bool WithKeys { get; init; }
 }
 

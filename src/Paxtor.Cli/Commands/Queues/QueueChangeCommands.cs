@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 
 namespace Paxtor.Cli.Commands;
 

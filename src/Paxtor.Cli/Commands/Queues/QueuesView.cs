@@ -1,5 +1,5 @@
 using System.Text;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 
 namespace Paxtor.Cli.Commands;
 

@@ -1,6 +1,6 @@
 using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 using Paxtor.Quorum.Backup;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.State;

@@ -2,8 +2,8 @@ using System.CommandLine;
 using Paxtor.Cli.Commands;
 using Paxtor.Cli.Tests.Processes;
 using Paxtor.Coordination;
+using Paxtor.JobQueues;
 using Paxtor.Names;
-using Paxtor.Queues;
 using Paxtor.State;
 using Paxtor.Transport;
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Paxtor.Cli.Commands;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 
 namespace Paxtor.Cli.Tests.Commands;
 

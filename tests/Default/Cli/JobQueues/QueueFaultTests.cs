@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Paxtor.Cli.Tests.Processes;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 
 namespace Paxtor.Cli.Tests.JobQueues;
 

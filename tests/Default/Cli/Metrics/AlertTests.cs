@@ -5,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Paxtor.Cli.Metrics;
 using Paxtor.Cli.Tests.Processes;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 
 namespace Paxtor.Cli.Tests.Metrics;
 

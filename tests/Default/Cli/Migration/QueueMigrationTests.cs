@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Paxtor.Cli.Tests.Processes;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 
 namespace Paxtor.Cli.Tests.Migration;
 

@@ -1,5 +1,5 @@
 using Npgsql;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 using Paxtor.Tests.PostgreSql;
 
 namespace Paxtor.PostgreSql.Tests;

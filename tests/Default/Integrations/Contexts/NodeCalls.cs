@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 using Paxtor.Testing;
 
 namespace Paxtor.Contexts.Tests;

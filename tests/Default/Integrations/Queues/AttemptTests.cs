@@ -1,4 +1,4 @@
-namespace Paxtor.Queues.Tests;
+namespace Paxtor.JobQueues.Tests;
 
 public sealed class AttemptTests : QueueCluster
 {

@@ -1,6 +1,6 @@
 using System.Text;
 
-namespace Paxtor.Queues.Tests;
+namespace Paxtor.JobQueues.Tests;
 
 public sealed class EnqueueTests : QueueCluster
 {

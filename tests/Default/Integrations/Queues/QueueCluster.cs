@@ -5,7 +5,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Paxtor.Testing;
 
-namespace Paxtor.Queues.Tests;
+namespace Paxtor.JobQueues.Tests;
 
 public sealed record Work(string Text);
 

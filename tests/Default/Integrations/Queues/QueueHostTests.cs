@@ -4,7 +4,7 @@ using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
-namespace Paxtor.Queues.Tests;
+namespace Paxtor.JobQueues.Tests;
 
 public sealed class QueueHostTests : QueueCluster
 {

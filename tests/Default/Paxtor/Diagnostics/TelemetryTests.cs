@@ -83,7 +83,7 @@ public sealed partial class TelemetryTests
         RuntimeHelpers.RunClassConstructor(typeof(SingletonMetrics).TypeHandle);
         RuntimeHelpers.RunClassConstructor(typeof(RemotingMetrics).TypeHandle);
         RuntimeHelpers.RunClassConstructor(typeof(Paxtor.Names.NameMetrics).TypeHandle);
-        RuntimeHelpers.RunClassConstructor(typeof(Paxtor.Queues.QueueTelemetry).TypeHandle);
+        RuntimeHelpers.RunClassConstructor(typeof(Paxtor.JobQueues.QueueTelemetry).TypeHandle);
         string[] expected =
         [
             "paxtor.lock.wait.duration",

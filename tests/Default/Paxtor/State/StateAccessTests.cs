@@ -1,7 +1,7 @@
 using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
+using Paxtor.JobQueues;
 using Paxtor.Node;
-using Paxtor.Queues;
 using Paxtor.Quorum.Wire;
 using Paxtor.State;
 using Paxtor.Transport;

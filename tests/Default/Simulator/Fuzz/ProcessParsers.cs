@@ -2,10 +2,10 @@ using System.Text;
 using Paxtor;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
+using Paxtor.JobQueues;
 using Paxtor.Locks;
 using Paxtor.Names;
 using Paxtor.Processes;
-using Paxtor.Queues;
 using Paxtor.Sessions;
 using Paxtor.Tests.Processes.Remoting;
 

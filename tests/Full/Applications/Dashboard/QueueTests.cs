@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using Microsoft.Playwright;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 
 namespace Paxtor.Dashboard.Tests;
 

@@ -3,7 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Playwright;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 using Warehouse;
 
 namespace Paxtor.Dashboard.Tests;

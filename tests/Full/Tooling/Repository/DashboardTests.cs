@@ -118,7 +118,7 @@ public sealed partial class DashboardTests
                     "Paxtor",
                     "Paxtor.Etcd",
                     "Paxtor.PostgreSql",
-                    "Paxtor.Queues",
+                    "Paxtor.JobQueues",
                 ]
         )
         {

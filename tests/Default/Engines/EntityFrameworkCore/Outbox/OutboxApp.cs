@@ -5,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Paxtor.Coordination;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 using Paxtor.Store;
 using Paxtor.Testing;
 

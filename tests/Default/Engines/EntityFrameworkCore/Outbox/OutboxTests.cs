@@ -4,7 +4,7 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 using Paxtor.Testing;
 
 namespace Paxtor.EntityFrameworkCore.Tests;

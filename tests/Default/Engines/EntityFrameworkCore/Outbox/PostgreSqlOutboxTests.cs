@@ -2,8 +2,8 @@ using System.Transactions;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Storage;
 using Npgsql;
+using Paxtor.JobQueues;
 using Paxtor.PostgreSql;
-using Paxtor.Queues;
 using Paxtor.Tests.PostgreSql;
 
 namespace Paxtor.EntityFrameworkCore.Tests;

@@ -1,6 +1,6 @@
 using Paxtor.Cli.Commands;
 using Paxtor.Cli.Pools;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 
 namespace Paxtor.Surface.Tests.Discovery;
 

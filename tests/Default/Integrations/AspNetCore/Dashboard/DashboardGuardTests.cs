@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Paxtor.AspNetCore.Dashboard;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 
 namespace Paxtor.AspNetCore.Tests.Dashboard;
 

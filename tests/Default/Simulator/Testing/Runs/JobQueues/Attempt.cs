@@ -1,4 +1,4 @@
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 using Paxtor.Sessions;
 
 namespace Paxtor.Testing.Tests.Runs.JobQueues;

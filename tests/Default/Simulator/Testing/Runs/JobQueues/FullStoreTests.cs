@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Coordination;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 using Paxtor.State;
 
 namespace Paxtor.Testing.Tests.Runs.JobQueues;

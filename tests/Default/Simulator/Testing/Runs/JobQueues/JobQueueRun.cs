@@ -1,4 +1,4 @@
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 using Paxtor.Testing.Tests.Runs.Faults;
 
 namespace Paxtor.Testing.Tests.Runs.JobQueues;

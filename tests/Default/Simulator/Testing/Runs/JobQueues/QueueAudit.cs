@@ -1,5 +1,5 @@
 using Paxtor.Coordination;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Sessions;
 using Paxtor.Testing.Tracing;

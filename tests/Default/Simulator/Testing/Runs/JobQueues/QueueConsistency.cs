@@ -1,6 +1,6 @@
 using System.Text;
 using Paxtor.Coordination;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 using Paxtor.Quorum.StateMachine;
 
 namespace Paxtor.Testing.Tests.Runs.JobQueues;

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Coordination;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 using Paxtor.Sessions;
 
 namespace Paxtor.Testing.Tests.Runs.JobQueues;

@@ -1,5 +1,5 @@
 using Paxtor.Coordination;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 
 namespace Paxtor.Testing.Tests.Runs.JobQueues;
 

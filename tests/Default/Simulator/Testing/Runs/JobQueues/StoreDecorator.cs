@@ -1,6 +1,6 @@
 using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
-using Paxtor.Queues;
+using Paxtor.JobQueues;
 
 namespace Paxtor.Testing.Tests.Runs.JobQueues;
 

@@ -1,0 +1,103 @@
+using System.Runtime.CompilerServices;
+using Paxtor.Coordination;
+using Paxtor.Node;
+using Paxtor.Store;
+
+namespace Paxtor.JobQueues;
+
+/// <inheritdoc cref="IJobQueues"/>
+internal sealed class QueueAdmin(NodeQueues queues) : IJobQueues
+{
+    private const int PageSize = 100;
+
+    public async Task<IReadOnlyList<JobQueueInfo>> ListAsync(CancellationToken cancellationToken = default)
+    {
+        (List<KeyValue> records, _) = await queues
+            .RunAsync(static node => node.Store.ScanAsync(KeyRange.Prefix(QueueKeys.AllQueues)), cancellationToken)
+            .ConfigureAwait(false);
+        IEnumerable<string> names = records.Select(static r => QueueKeys.ReadName(r.Key.Span)).OfType<string>();
+        JobQueueInfo?[] all = await Task.WhenAll(names.Select(name => GetAsync(name, cancellationToken)))
+            .ConfigureAwait(false);
+        return [.. all.OfType<JobQueueInfo>()];
+    }
+
+    public Task<JobQueueInfo?> GetAsync(string queue, CancellationToken cancellationToken = default) =>
+        queues.ReadAsync(queue, ReadInfoAsync, cancellationToken);
+
+    public async IAsyncEnumerable<QueuedJob> ListJobsAsync(
+        string queue,
+        QueuedJobState state,
+        [EnumeratorCancellation] CancellationToken cancellationToken = default
+    )
+    {
+        NodeQueues.CheckName(queue);
+        if (!Enum.IsDefined(state))
+            throw new ArgumentOutOfRangeException(nameof(state), $"{state} is not a {nameof(QueuedJobState)}.");
+        JobStage stage = (JobStage)state;
+        KeyRange? rest = KeyRange.Prefix(new QueueKeys(queue).Index(stage));
+        while (rest is not null)
+        {
+            KeyRange range = rest.Value;
+            (JobVersion[] jobs, rest) = await queues
+                .ReadAsync(queue, store => ReadPageAsync(store, range), cancellationToken)
+                .ConfigureAwait(false);
+            foreach (JobVersion version in jobs.Where(version => version.Job?.Stage == stage))
+                yield return QueuedJob.Of(version.Job!);
+        }
+    }
+
+    public async Task<QueuedJob?> GetJobAsync(string queue, string id, CancellationToken cancellationToken = default)
+    {
+        NewJob.CheckText(id, "id", nameof(id));
+        JobVersion[] read = await queues
+            .ReadAsync(queue, store => store.ReadJobsAsync([id]), cancellationToken)
+            .ConfigureAwait(false);
+        StoredJob? job = read[0].Job;
+        return job is null ? null : QueuedJob.Of(job);
+    }
+
+    public Task<bool> RetryAsync(string queue, string id, CancellationToken cancellationToken = default) =>
+        ChangeAsync(queue, id, JobTransitions.Retry, cancellationToken);
+
+    public Task<bool> CancelAsync(string queue, string id, CancellationToken cancellationToken = default) =>
+        ChangeAsync(queue, id, JobTransitions.Cancel, cancellationToken);
+
+    public Task<bool> DeleteAsync(string queue, string id, CancellationToken cancellationToken = default) =>
+        ChangeAsync(queue, id, static (job, _) => JobTransitions.Delete(job), cancellationToken);
+
+    public Task PauseAsync(string queue, CancellationToken cancellationToken = default) =>
+        queues.ChangeAsync(queue, static client => client.SetPausedAsync(isPaused: true), cancellationToken);
+
+    public Task ResumeAsync(string queue, CancellationToken cancellationToken = default) =>
+        queues.ChangeAsync(queue, static client => client.SetPausedAsync(isPaused: false), cancellationToken);
+
+    private static async ValueTask<JobQueueInfo?> ReadInfoAsync(QueueStore queue)
+    {
+        QueueSurvey survey = await QueueSurvey.ReadAsync(queue).ConfigureAwait(false);
+        return queue.Head.Revision == 0 ? null : survey.Info;
+    }
+
+    private static async ValueTask<(JobVersion[] Jobs, KeyRange? Remainder)> ReadPageAsync(
+        QueueStore queue,
+        KeyRange range
+    )
+    {
+        StorePage page = await StorePage.ReadAsync(queue.Store, range, PageSize).ConfigureAwait(false);
+        return (await queue.ReadJobsAsync([.. page.Items.Select(QueueKeys.IdOf)]).ConfigureAwait(false), page.Rest);
+    }
+
+    private Task<bool> ChangeAsync(
+        string queue,
+        string id,
+        Func<StoredJob?, Moment, StoredJob?> transition,
+        CancellationToken cancellationToken
+    )
+    {
+        NewJob.CheckText(id, "id", nameof(id));
+        return queues.ChangeAsync(
+            queue,
+            client => client.ChangeAsync(id, transition, cancellationToken),
+            cancellationToken
+        );
+    }
+}

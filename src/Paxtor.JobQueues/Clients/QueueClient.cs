@@ -1,0 +1,92 @@
+using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
+
+namespace Paxtor.JobQueues;
+
+/// <summary>Makes the changes to one queue that a node's callers request. On the loop.</summary>
+/// <param name="queue">The queue.</param>
+/// <param name="patience">How long a change waits for an unavailable store.</param>
+internal sealed class QueueClient(QueueStore queue, TimeSpan patience)
+{
+    private readonly QueueWriter writer = new(queue, queue.Keys.Clients, limitPerKey: null) { Patience = patience };
+
+    public QueueStore Queue => queue;
+
+    public ValueTask<EnqueueResult> EnqueueAsync(NewJob job, long? backlogLimit, CancellationToken cancellationToken)
+    {
+        LoopCompletion<EnqueueResult> done = new(queue.Loop);
+        Enqueue(job, backlogLimit, null, OnDone, cancellationToken);
+        return done.Task;
+
+        void OnDone(ChangeResult result)
+        {
+            if (result.Error is null)
+                done.TrySetResult(new EnqueueResult(result.Job!.Id, IsDuplicate: !result.IsChanged));
+            else
+                done.TrySetException(result.Error);
+        }
+    }
+
+    public void Enqueue(
+        NewJob job,
+        long? backlogLimit,
+        OutboxOrigin? origin,
+        Action<ChangeResult> onDone,
+        CancellationToken cancellationToken
+    )
+    {
+        StoredJob record = job.Record.Id.Length > 0 ? job.Record : job.Record with { Id = NewId() };
+        writer.Submit(
+            new JobChange(record.Id, (old, moment) => JobTransitions.Enqueue(old, record, job.Replaces, moment))
+            {
+                Expected = job.Replaces ? null : new JobVersion(null, 0),
+                Enqueues = true,
+                BacklogLimit = backlogLimit,
+                Origin = origin,
+                Cancellation = cancellationToken,
+                OnDone = result =>
+                {
+                    if (result.IsChanged)
+                        QueueTelemetry.Enqueued(queue.Keys.Name);
+                    onDone(result);
+                },
+            }
+        );
+    }
+
+    /// <summary>Applies a transition, and returns whether it has changed the job.</summary>
+    public async ValueTask<bool> ChangeAsync(
+        string id,
+        Func<StoredJob?, Moment, StoredJob?> transition,
+        CancellationToken cancellationToken
+    )
+    {
+        LoopCompletion<ChangeResult> done = new(queue.Loop);
+        writer.Submit(
+            new JobChange(id, transition) { Cancellation = cancellationToken, OnDone = r => done.TrySetResult(r) }
+        );
+        ChangeResult result = await done.Task.ConfigureAwait(false);
+        return result.Error is null ? result.IsChanged : throw result.Error;
+    }
+
+    /// <summary>Writes the record even if it stays the same, so that no late copy of an earlier request can.</summary>
+    public async ValueTask<bool> SetPausedAsync(bool isPaused)
+    {
+        QueueKeys keys = queue.Keys;
+        Operation[] puts =
+        [
+            Operation.Put(keys.Queue, new QueueProto(isPaused).ToArray()),
+            Operation.Put(keys.Signal, QueueSignal.Inspect.Encode()),
+        ];
+        while (true)
+        {
+            await queue.ReadHeadAsync().ConfigureAwait(false);
+            Transaction change = new([Compare.ModIs(keys.Queue, queue.Head.Revision)], puts, []);
+            if ((await queue.Store.CommitAsync(change).ConfigureAwait(false)).Succeeded)
+                return true;
+        }
+    }
+
+    /// <summary>It begins with the time, so the records that are in use lie close together in a large store.</summary>
+    private string NewId() => $"{queue.Now:x11}{queue.Loop.Random.NextInt64():x16}";
+}

@@ -1,0 +1,17 @@
+namespace Paxtor.JobQueues;
+
+/// <summary>Runs the jobs of a queue. Each attempt gets a handler in a new dependency injection scope.</summary>
+/// <typeparam name="TJob">The type of the jobs' arguments.</typeparam>
+public interface IJobHandler<in TJob>
+{
+    /// <summary>Runs one attempt. Return to complete the job, or throw to have it retried.</summary>
+    /// <param name="job">The arguments.</param>
+    /// <param name="attempt">The job's id, the number of the attempt, and its fencing token.</param>
+    /// <param name="cancellationToken">
+    /// Cancelled when the node loses its session, <see cref="JobQueueOptions.RunTimeout"/> passes, the job is cancelled
+    /// or deleted, or the host's shutdown can wait no longer. From then on the attempt cannot complete the job, even if
+    /// it returns normally.
+    /// </param>
+    /// <remarks>A job runs at least once, so make it idempotent.</remarks>
+    Task RunAsync(TJob job, JobAttempt attempt, CancellationToken cancellationToken);
+}

@@ -1,0 +1,29 @@
+namespace Paxtor.JobQueues;
+
+/// <summary>One attempt at a queued job. Create one yourself to test a handler.</summary>
+public sealed record JobAttempt
+{
+    /// <summary>The name of the queue.</summary>
+    public string Queue { get; init; } = "";
+
+    /// <summary>The id of the job. With <see cref="Due"/>, it identifies a run across its retries.</summary>
+    public string Id { get; init; } = "";
+
+    /// <summary>The job's <see cref="EnqueueOptions.Key"/>, or null.</summary>
+    public string? Key { get; init; }
+
+    /// <summary>The time at which this run was first due.</summary>
+    public DateTimeOffset Due { get; init; }
+
+    /// <summary>The number of the attempt, from 1. One that a graceful shutdown has cancelled is not counted.</summary>
+    public int Number { get; init; } = 1;
+
+    /// <summary>
+    /// The fencing token. It is greater than that of each earlier attempt at this job and, with a limit of one, at any
+    /// job of its key. Other jobs may have the same token.
+    /// </summary>
+    public long Token { get; init; }
+
+    /// <summary>The token with the key <c>("paxtor.job", Queue, Id)</c>, for guards that take a fence.</summary>
+    public LockFence Fence => new(JobFence.KeyOf(Queue, Id), Token);
+}

@@ -1,0 +1,70 @@
+using Microsoft.Extensions.Logging;
+
+namespace Paxtor.JobQueues;
+
+/// <summary>The messages of the category <c>Paxtor.JobQueues</c>.</summary>
+internal static partial class QueueLog
+{
+    public const string Category = "Paxtor.JobQueues";
+
+    [LoggerMessage(
+        EventId = 700,
+        Level = LogLevel.Warning,
+        Message = "Attempt {Attempt} at the job {Job} of the queue {Queue} failed; the next is due at {Next:u}. {Reason}"
+    )]
+    public static partial void Retrying(
+        ILogger log,
+        Exception? error,
+        int attempt,
+        string job,
+        string queue,
+        DateTimeOffset next,
+        string reason
+    );
+
+    [LoggerMessage(
+        EventId = 701,
+        Level = LogLevel.Error,
+        Message = "The job {Job} of the queue {Queue} failed, and this run is not retried. To run it again, use "
+            + "'paxtor queues retry'. {Reason}"
+    )]
+    public static partial void GivenUp(ILogger log, Exception? error, string job, string queue, string reason);
+
+    [LoggerMessage(
+        EventId = 702,
+        Level = LogLevel.Warning,
+        Message = "The node lost its session during an attempt at the job {Job} of the queue {Queue}, so the job may "
+            + "run again."
+    )]
+    public static partial void Stale(ILogger log, Exception? error, string job, string queue);
+
+    [LoggerMessage(
+        EventId = 703,
+        Level = LogLevel.Warning,
+        Message = "The job {Job} of the queue {Queue} has exceeded its RunTimeout of {Timeout}, and is cancelled. It "
+            + "occupies its worker until the handler returns."
+    )]
+    public static partial void TimedOut(ILogger log, string job, string queue, TimeSpan timeout);
+
+    [LoggerMessage(
+        EventId = 704,
+        Level = LogLevel.Warning,
+        Message = "The job {Job} of the queue {Queue} threw an exception after it was cancelled or replaced."
+    )]
+    public static partial void ThrewWhenCancelled(ILogger log, Exception error, string job, string queue);
+
+    [LoggerMessage(
+        EventId = 705,
+        Level = LogLevel.Error,
+        Message = "The queue {Queue} cannot be read or changed; the node keeps trying."
+    )]
+    public static partial void StoreFailed(ILogger log, Exception error, string queue);
+
+    [LoggerMessage(
+        EventId = 706,
+        Level = LogLevel.Warning,
+        Message = "The host has stopped before all attempts of the queue {Queue} had ended. Their jobs restart when "
+            + "this node's session ends. Make the handler observe its token, or raise HostOptions.ShutdownTimeout."
+    )]
+    public static partial void OutlastsHost(ILogger log, string queue);
+}

@@ -1,0 +1,86 @@
+using Paxtor.Store;
+
+namespace Paxtor.JobQueues;
+
+/// <summary>The state of a queued job.</summary>
+#pragma warning disable CA1008 // A job always has a state.
+public enum QueuedJobState
+#pragma warning restore CA1008
+{
+    /// <summary>It waits for its due time or a retry.</summary>
+    Scheduled = JobStage.Scheduled,
+
+    /// <summary>It is due, but its key is at its limit.</summary>
+    Blocked = JobStage.Blocked,
+
+    /// <summary>It waits for a worker.</summary>
+    Ready = JobStage.Ready,
+
+    /// <summary>An attempt is running, or its node has crashed and no worker has noticed yet.</summary>
+    Running = JobStage.Running,
+
+    /// <summary>It was given up or cancelled, and stays until it is retried or deleted.</summary>
+    Failed = JobStage.Failed,
+
+    /// <summary>It has completed, and its id stays taken for <see cref="JobQueueOptions.KeepCompleted"/>.</summary>
+    Completed = JobStage.Completed,
+}
+
+/// <summary>A queued job at one moment.</summary>
+public sealed record QueuedJob
+{
+    /// <summary>The id of the job.</summary>
+    public required string Id { get; init; }
+
+    /// <summary>The state of the job.</summary>
+    public required QueuedJobState State { get; init; }
+
+    /// <summary>The job's <see cref="EnqueueOptions.Key"/>, or null.</summary>
+    public string? Key { get; init; }
+
+    /// <summary>The serialized arguments, by default JSON in UTF-8. Empty once the job has completed.</summary>
+    public ReadOnlyMemory<byte> Arguments { get; init; }
+
+    /// <summary>The schedule of a recurring job, or null.</summary>
+    public Schedule? Schedule { get; init; }
+
+    /// <summary>The time at which it was enqueued.</summary>
+    public DateTimeOffset EnqueuedAt { get; init; }
+
+    /// <summary>The time of a scheduled job's next attempt; otherwise null.</summary>
+    public DateTimeOffset? NextAttemptAt { get; init; }
+
+    /// <summary>The time at which a blocked, ready, running or failed job entered that state; otherwise null.</summary>
+    public DateTimeOffset? Since { get; init; }
+
+    /// <summary>The number of attempts at the current run, including a running one.</summary>
+    public int Attempts { get; init; }
+
+    /// <summary>The node of the latest attempt, or null.</summary>
+    public string? Node { get; init; }
+
+    /// <summary>Whether it was cancelled or deleted, and its handler has not returned yet.</summary>
+    public bool IsStopping { get; init; }
+
+    /// <summary>
+    /// The last error with its stack trace, or null. It is truncated to 2,000 characters, or 100 in a full queue.
+    /// </summary>
+    public string? Error { get; init; }
+
+    internal static QueuedJob Of(StoredJob job) =>
+        new()
+        {
+            Id = job.Id,
+            State = (QueuedJobState)job.Stage,
+            Key = job.Key.Length == 0 ? null : job.Key,
+            Arguments = job.Arguments,
+            Schedule = job.Recurrence,
+            EnqueuedAt = StoredTime.Read(job.Enqueued),
+            NextAttemptAt = job.Stage == JobStage.Scheduled ? StoredTime.Read(job.At) : null,
+            Since = job.Stage is JobStage.Scheduled or JobStage.Completed ? null : StoredTime.Read(job.At),
+            Attempts = job.Attempts,
+            Node = job.Node.Length == 0 ? null : job.Node,
+            IsStopping = job.Stop != JobStop.None,
+            Error = job.Error.Length == 0 ? null : job.Error,
+        };
+}

@@ -1,0 +1,59 @@
+using Paxtor.Coordination;
+
+namespace Paxtor.JobQueues;
+
+/// <summary>A key's gate and the start of its line of blocked jobs.</summary>
+/// <param name="Gate">Null if the key has no admitted job.</param>
+/// <param name="Line">The first entries.</param>
+/// <param name="IsWholeLine">Whether there are no others.</param>
+/// <param name="Revision">The revision at which the line was read.</param>
+internal sealed record KeyState(KeyValue? Gate, KeyValue[] Line, bool IsWholeLine, long Revision);
+
+/// <summary>What one try at a commit has read. If its batch is too large, the smaller one reuses the reads.</summary>
+internal sealed class BatchReads(QueueStore queue)
+{
+    /// <summary>How often the batch has been computed before, in vain.</summary>
+    public int Retries { get; init; }
+
+    public Dictionary<string, JobVersion> Jobs { get; } = new(StringComparer.Ordinal);
+
+    public Dictionary<string, KeyState> Keys { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>The mod revisions of other keys; 0 for a missing one.</summary>
+    public Dictionary<StoreKey, long> Revisions { get; } = [];
+
+    public async ValueTask LoadJobsAsync(IEnumerable<string> ids)
+    {
+        string[] missing = [.. ids.Where(id => !Jobs.ContainsKey(id))];
+        JobVersion[] versions = await queue.ReadJobsAsync(missing).ConfigureAwait(false);
+        for (int i = 0; i < missing.Length; i++)
+            Jobs[missing[i]] = versions[i];
+    }
+
+    public async ValueTask LoadKeysAsync(IEnumerable<(string Key, int Entries)> keys)
+    {
+        (string Key, int Entries)[] missing = [.. keys.Where(wanted => !Keys.ContainsKey(wanted.Key))];
+        List<Operation> gets = [];
+        foreach ((string key, int entries) in missing)
+        {
+            gets.Add(Operation.Get(queue.Keys.Gate(key)));
+            gets.Add(QueueStore.First(KeyRange.Prefix(queue.Keys.Line(key)), entries));
+        }
+
+        var found = await queue.ReadEachAsync(gets).ConfigureAwait(false);
+        for (int i = 0; i < missing.Length; i++)
+        {
+            KeyValue? gate = found[2 * i].Items.FirstOrDefault();
+            (KeyValue[] line, long revision) = found[(2 * i) + 1];
+            Keys[missing[i].Key] = new KeyState(gate, line, line.Length < missing[i].Entries, revision);
+        }
+    }
+
+    public async ValueTask LoadRevisionsAsync(IEnumerable<StoreKey> keys)
+    {
+        StoreKey[] missing = [.. keys.Where(key => !Revisions.ContainsKey(key))];
+        var found = await queue.ReadEachAsync(missing.Select(static key => Operation.Get(key))).ConfigureAwait(false);
+        for (int i = 0; i < missing.Length; i++)
+            Revisions[missing[i]] = found[i].Items.FirstOrDefault()?.ModRevision ?? 0;
+    }
+}

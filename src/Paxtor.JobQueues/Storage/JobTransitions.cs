@@ -1,0 +1,241 @@
+using Paxtor.Foundation.Time;
+using Paxtor.Store;
+
+namespace Paxtor.JobQueues;
+
+/// <summary>How an attempt has ended.</summary>
+internal enum AttemptEnd
+{
+    Completed,
+
+    /// <summary>It threw or timed out.</summary>
+    Failed,
+
+    /// <summary>The arguments cannot be deserialized, so a retry would not help.</summary>
+    Unreadable,
+
+    /// <summary>The job was cancelled or deleted.</summary>
+    Cancelled,
+    ShutDown,
+
+    /// <summary>Its session ended.</summary>
+    Lost,
+}
+
+/// <summary>What a transition may know apart from its job.</summary>
+/// <param name="Now">Milliseconds since 1970.</param>
+/// <param name="Order">A new <see cref="StoredJob.Order"/>.</param>
+/// <param name="IsPaused">Whether the queue is paused.</param>
+/// <param name="IsFull">Whether the backlog is at its limit.</param>
+internal readonly record struct Moment(long Now, long Order, bool IsPaused, bool IsFull);
+
+/// <summary>The life of a job, without I/O. Each method returns the new record, the same one, or null for none.</summary>
+/// <remarks>
+/// <code>
+/// enqueue → Scheduled → Blocked → Ready → Running → Completed or Failed
+///               ↑ a retry or the next run ───┘
+/// </code>
+/// Only jobs with a key are blocked, and <see cref="KeyAdmission"/> makes them ready. Only <see cref="End"/> takes a
+/// job out of Running, which is why attempts never overlap.
+/// </remarks>
+internal static class JobTransitions
+{
+    private const string CancelledError = "The job was cancelled.";
+    private const int MaxErrorChars = 2000;
+
+    /// <summary>Otherwise a full queue whose jobs all fail would grow to several times its limit.</summary>
+    private const int MaxErrorCharsWhenFull = 100;
+
+    public static StoredJob Enqueue(StoredJob? old, StoredJob job, bool replaces, Moment moment)
+    {
+        if (old is null || IsExpired(old, moment))
+            return Begin(job, moment);
+        bool isTaken = old.Stop != JobStop.Delete || old.Successor is not null;
+        if (isTaken && !replaces)
+            return old;
+
+        bool continues = old.Stage != JobStage.Failed && old.Stop != JobStop.Delete;
+        if (continues && job.Recurrence is not null && job.Recurrence == old.Recurrence && job.Key == old.Key)
+            return old with { Arguments = job.Arguments, Successor = null };
+        return old.Stage == JobStage.Running ? old with { Successor = job } : Begin(job, moment);
+    }
+
+    /// <summary>Advances a job whose time has come: a scheduled one becomes due, and a completed one expires.</summary>
+    public static StoredJob? Elapse(StoredJob? job, Moment moment)
+    {
+        if (job is null || IsExpired(job, moment))
+            return null;
+        return job.Stage == JobStage.Scheduled && job.At <= moment.Now ? MakeDue(job, moment) : job;
+    }
+
+    /// <summary>Counts the attempt before it starts, so that a crash counts too.</summary>
+    public static StoredJob? Claim(StoredJob? job, long lease, int worker, string node, Moment moment)
+    {
+        if (job?.Stage != JobStage.Ready || moment.IsPaused)
+            return job;
+        return job with
+        {
+            Stage = JobStage.Running,
+            Due = LatestDue(job, moment),
+            At = moment.Now,
+            Attempts = job.Attempts + 1,
+            Lease = lease,
+            Worker = worker,
+            Node = node,
+        };
+    }
+
+    public static bool RunsUnder(StoredJob? job, long lease) => job?.Stage == JobStage.Running && job.Lease == lease;
+
+    /// <summary>Ends the attempt of a running job.</summary>
+    public static StoredJob? End(
+        StoredJob running,
+        AttemptEnd end,
+        string error,
+        JobQueueOptions options,
+        Random jitter,
+        Moment moment
+    )
+    {
+        if (running.Successor is not null)
+            return Begin(running.Successor, moment);
+        if (running.Stop == JobStop.Delete)
+            return null;
+
+        StoredJob job = running with { Lease = 0, Worker = 0, Stop = JobStop.None, WasLost = end == AttemptEnd.Lost };
+        if (end == AttemptEnd.Completed)
+            return Complete(job with { Error = "" }, options, moment);
+        if (running.Stop == JobStop.Cancel)
+            return GiveUp(job with { Error = CancelledError }, moment);
+        if (end == AttemptEnd.ShutDown)
+            return Restart(job with { Attempts = job.Attempts - 1 });
+
+        job = job with { Error = Truncate(error, moment.IsFull ? MaxErrorCharsWhenFull : MaxErrorChars) };
+        RetryPolicy retries = options.RetryPolicy;
+        if (end == AttemptEnd.Unreadable || retries.IsExhaustedBy(job.Attempts))
+            return GiveUp(job, moment);
+
+        // One lost node says nothing about the job. From the second on, the job may be what crashes them.
+        if (end == AttemptEnd.Lost && !running.WasLost)
+            return Restart(job);
+        return job with
+        {
+            Stage = JobStage.Scheduled,
+            At = moment.Now + (long)retries.Delay(job.Attempts, jitter).TotalMilliseconds,
+            // Only a limit of one promises an order, for which the key's other jobs must wait.
+            IsAdmitted = job.IsAdmitted && options.LimitPerKey == 1,
+        };
+    }
+
+    public static StoredJob? Retry(StoredJob? job, Moment moment)
+    {
+        if (job?.Stage is not (JobStage.Failed or JobStage.Scheduled))
+            return job;
+        int attempts = job.Stage == JobStage.Failed ? 0 : job.Attempts;
+        if (job.Due > moment.Now)
+            job = job with { Due = moment.Now, NextDue = job.Recurrence is null ? 0 : job.Due };
+        return MakeDue(job with { Attempts = attempts }, moment);
+    }
+
+    public static StoredJob? Cancel(StoredJob? job, Moment moment)
+    {
+        if (job is null || job.Stage is JobStage.Failed or JobStage.Completed || job.Stop == JobStop.Delete)
+            return job;
+        return job.Stage == JobStage.Running
+            ? job with
+            {
+                Stop = JobStop.Cancel,
+            }
+            : GiveUp(job with { Error = CancelledError, Due = LatestDue(job, moment) }, moment);
+    }
+
+    public static StoredJob? Delete(StoredJob? job) =>
+        job?.Stage == JobStage.Running ? job with { Stop = JobStop.Delete, Successor = null } : null;
+
+    /// <summary>Several missed due times result in one run, for the latest.</summary>
+    private static long LatestDue(StoredJob job, Moment moment)
+    {
+        if (job.Recurrence is null || job.Attempts > 0 || job.NextDue != 0)
+            return job.Due;
+        return StoredTime.Write(job.Recurrence.Latest(StoredTime.Read(job.Due), StoredTime.Read(moment.Now)));
+    }
+
+    private static bool IsExpired(StoredJob job, Moment moment) =>
+        job.Stage == JobStage.Completed && job.At <= moment.Now;
+
+    private static StoredJob Begin(StoredJob job, Moment moment)
+    {
+        // A job that is meant for now must not wait for a clock that is behind its sender's: others could overtake it.
+        bool isDue = job.Due <= Math.Max(moment.Now, job.Enqueued);
+        return isDue
+            ? MakeDue(job, moment)
+            : job with
+            {
+                Stage = JobStage.Scheduled,
+                At = job.Due,
+                Order = moment.Order,
+            };
+    }
+
+    private static StoredJob MakeDue(StoredJob job, Moment moment)
+    {
+        if (job.IsAdmitted)
+            return job with { Stage = JobStage.Ready, At = moment.Now };
+        JobStage stage = job.Key.Length == 0 ? JobStage.Ready : JobStage.Blocked;
+        return job with { Stage = stage, At = moment.Now, Order = moment.Order, Place = 0 };
+    }
+
+    /// <summary>Puts an interrupted job before the backlog, through which it has already waited.</summary>
+    private static StoredJob Restart(StoredJob job) =>
+        job with
+        {
+            Stage = JobStage.Ready,
+            At = Math.Max(job.Due, job.Enqueued),
+        };
+
+    private static StoredJob? Complete(StoredJob job, JobQueueOptions options, Moment moment)
+    {
+        if (job.Recurrence is not null)
+            return Recur(job, job.Recurrence, moment);
+        if (!job.HasOwnId || options.KeepCompleted == TimeSpan.Zero)
+            return null;
+        long expiry = moment.Now + (long)options.KeepCompleted.TotalMilliseconds;
+        return job with { Stage = JobStage.Completed, At = expiry, IsAdmitted = false, Arguments = [] };
+    }
+
+    private static StoredJob GiveUp(StoredJob job, Moment moment) =>
+        job.Recurrence is null ? Fail(job, moment) : Recur(job, job.Recurrence, moment);
+
+    private static StoredJob Fail(StoredJob job, Moment moment) =>
+        job with
+        {
+            Stage = JobStage.Failed,
+            At = moment.Now,
+            IsAdmitted = false,
+            WasLost = false,
+        };
+
+    private static StoredJob Recur(StoredJob job, Schedule schedule, Moment moment)
+    {
+        DateTimeOffset? next = StoredTime.ReadOrNull(job.NextDue) ?? schedule.Next(StoredTime.Read(job.Due));
+        if (next is null)
+            return Fail(job with { Error = schedule.Problem ?? "The schedule has no further due time." }, moment);
+        long due = StoredTime.Write(next);
+        return job with
+        {
+            Stage = JobStage.Scheduled,
+            Due = due,
+            NextDue = 0,
+            At = due,
+            Attempts = 0,
+            IsAdmitted = false,
+        };
+    }
+
+    /// <summary>Also replaces halves of surrogate pairs, which UTF-8 cannot hold.</summary>
+    private static string Truncate(string text, int length)
+    {
+        string start = text.Length <= length ? text : text[..(length - 1)] + "…";
+        return System.Text.Encoding.UTF8.GetString(System.Text.Encoding.UTF8.GetBytes(start));
+    }
+}

@@ -1,0 +1,142 @@
+using Paxtor.Coordination;
+using Paxtor.Sessions;
+
+namespace Paxtor.JobQueues;
+
+/// <summary>Turns some changes into one transaction, and its outcome into their results.</summary>
+internal sealed class QueueBatch(QueueStore queue, Session session, BatchReads reads, JobChange[] changes)
+{
+    private readonly QueueEdit edit = new(queue.Keys, reads);
+    private readonly ChangeResult[] results = new ChangeResult[changes.Length];
+    private readonly HashSet<StoreKey> receipts = [];
+    private QueueSignal signal = QueueSignal.None;
+    private (StoreKey Key, QueueCounts Counts) stripe;
+    private bool readsHead;
+
+    public int Count => changes.Length;
+
+    public bool Writes => edit.Operations.Count > 0;
+
+    /// <summary>Whether it refuses a job because the queue is full.</summary>
+    public bool Refuses { get; private set; }
+
+    /// <summary>Reads what the changes need, and applies them in memory.</summary>
+    /// <param name="order">The first of a new <see cref="StoredJob.Order"/> for each change.</param>
+    /// <param name="limitPerKey">Null unless the writer is a worker's.</param>
+    public async ValueTask PrepareAsync(long order, int? limitPerKey)
+    {
+        await LoadAsync().ConfigureAwait(false);
+        QueueHead head = queue.Head;
+        long headRevision = head.Revision;
+        long now = queue.Now;
+        for (int i = 0; i < changes.Length; i++)
+        {
+            bool isFull = head.Total.Size + edit.Growth.Size >= changes[i].BacklogLimit;
+            results[i] = Apply(changes[i], new Moment(now, order + i, head.IsPaused, isFull));
+        }
+
+        await KeyAdmission.RunAsync(queue, reads, edit, limitPerKey, session.TokenBase).ConfigureAwait(false);
+        signal = edit.WriteJobs();
+        if (receipts.Count > 0)
+            edit.Conditions.Add(Compare.ModIs(queue.Keys.Relayed, reads.Revisions[queue.Keys.Relayed]));
+
+        // So no job is claimed after a pause.
+        edit.Conditions.Add(Compare.ModIs(queue.Keys.Queue, headRevision));
+        if (Writes && headRevision == 0)
+            edit.Operations.Add(Operation.Put(queue.Keys.Queue, default));
+        readsHead = headRevision == 0 || edit.Growth.Size > 0;
+    }
+
+    /// <param name="stripeKey">The stripe of the counts to update.</param>
+    /// <param name="stamp">The put by which the writer can recognize this commit.</param>
+    public Transaction ToTransaction(StoreKey stripeKey, Operation stamp)
+    {
+        (QueueCounts counts, long revision) = queue.Head.GetStripe(stripeKey);
+        stripe = (stripeKey, counts + edit.Growth);
+        List<Operation> operations = [.. edit.Operations, Operation.Put(stripeKey, stripe.Counts.Encode()), stamp];
+        // Under the lease, because a backup needs two equal readings of the watched keys that have none.
+        if (signal != QueueSignal.None)
+            operations.Add(Operation.Put(queue.Keys.Signal, signal.Encode(), session.Lease));
+        if (readsHead)
+            operations.AddRange(QueueHead.Reads(queue.Keys));
+        return new Transaction(
+            [session.Fence.Compare, Compare.ModIs(stripeKey, revision), .. edit.Conditions],
+            [.. operations],
+            [.. session.ReadKey, .. QueueHead.Reads(queue.Keys)]
+        );
+    }
+
+    /// <summary>Answers the changes, after the commit or if there is nothing to write.</summary>
+    /// <param name="revision">The revision of the commit.</param>
+    /// <param name="response">The store's response, unless it was lost.</param>
+    public void Complete(long revision, TransactionResult? response)
+    {
+        if (readsHead && response is not null)
+            queue.Head.Update(response);
+        else if (Writes)
+            queue.Head.SetStripe(stripe.Key, stripe.Counts, revision);
+
+        for (int i = 0; i < changes.Length; i++)
+        {
+            string id = changes[i].Id;
+            JobVersion stored = edit.IsChanged(id) ? new JobVersion(edit.Find(id), revision) : reads.Jobs[id];
+            changes[i].OnDone(results[i] with { Stored = stored });
+        }
+
+        if (signal != QueueSignal.None)
+            queue.OnSignal?.Invoke(signal, revision);
+    }
+
+    private async ValueTask LoadAsync()
+    {
+        // A change that does nothing adds no condition, so it must not be judged by another change's expectation.
+        IEnumerable<string> unknown = changes.Where(static c => c.Expected is null).Select(static c => c.Id);
+        await reads.LoadJobsAsync(unknown).ConfigureAwait(false);
+        foreach (JobChange change in changes)
+            reads.Jobs.TryAdd(change.Id, change.Expected.GetValueOrDefault());
+
+        StoreKey[] rows = [.. changes.Where(static c => c.Origin is not null).Select(static c => c.Origin!.Receipt)];
+        if (rows.Length > 0)
+            await reads.LoadRevisionsAsync([queue.Keys.Relayed, .. rows]).ConfigureAwait(false);
+    }
+
+    private ChangeResult Apply(JobChange change, Moment moment)
+    {
+        StoredJob? before = edit.Find(change.Id);
+        OutboxOrigin? origin = change.Origin;
+        if (origin is not null && origin.Relayed != reads.Revisions[queue.Keys.Relayed])
+            return ChangeResult.Failed(new OperationCanceledException("Another node has relayed outbox rows."));
+        if (origin is not null && (reads.Revisions[origin.Receipt] != 0 || receipts.Contains(origin.Receipt)))
+            return new ChangeResult(IsChanged: false, before);
+
+        StoredJob? after = change.Transition(before, moment);
+        bool grows = after?.Size > (before?.Size ?? 0);
+        // After one refusal all are refused, or a later job of the same key could overtake the one that is resent.
+        // Of outbox rows even a replacement that fits, which the resent row would undo.
+        bool overtakes = Refuses && (grows || origin is not null);
+        if (change.Enqueues && ((grows && moment.IsFull) || overtakes))
+        {
+            Refuses = true;
+            return ChangeResult.Failed(Full(change));
+        }
+
+        bool isChanged = !ReferenceEquals(before, after);
+        if (isChanged)
+            edit.Set(change.Id, after);
+        if (origin is not null)
+        {
+            receipts.Add(origin.Receipt);
+            edit.Conditions.Add(Compare.CreateIs(origin.Receipt, 0));
+            edit.Operations.Add(Operation.Put(origin.Receipt, QueueKeys.Number(moment.Now)));
+        }
+
+        return new ChangeResult(isChanged, after);
+    }
+
+    private LimitReachedException Full(JobChange change) =>
+        new(
+            $"The job was not enqueued, because the queue '{queue.Keys.Name}' has reached its limit of "
+                + $"{change.BacklogLimit:N0} bytes. Let it drain, delete failed jobs, shorten "
+                + "JobQueueOptions.KeepCompleted, or raise MaxBacklogBytes."
+        );
+}

@@ -1,0 +1,92 @@
+using Microsoft.Extensions.Logging;
+using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
+using Paxtor.Foundation.Time;
+using Paxtor.Foundation.Wire;
+using Paxtor.Node;
+
+namespace Paxtor.JobQueues;
+
+/// <summary>One node's access to the keys of one queue, and what it has last read of the queue. On the loop.</summary>
+internal sealed class QueueStore(string name, NodeServices node, ILogger log)
+{
+    /// <summary>So many records of the largest size fit a response, even if each has a successor.</summary>
+    private const int MaxJobsPerRead = 28;
+
+    private long quietUntil = long.MinValue;
+
+    public QueueKeys Keys { get; } = new(name);
+
+    public NodeServices Node => node;
+
+    public ILogger Log => log;
+
+    public ICoordinationStore Store => node.LockService.Store;
+
+    public EventLoop Loop => Store.Loop;
+
+    /// <summary>Milliseconds since 1970.</summary>
+    public long Now => Loop.Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    public QueueHead Head { get; } = new();
+
+    /// <summary>Called with the signal and revision of this node's own commits, sooner than a watch would be.</summary>
+    public Action<QueueSignal, long>? OnSignal { get; set; }
+
+    public static Operation First(KeyRange range, int limit) =>
+        Operation.Get(range, limit: limit) with
+        {
+            IgnoresCount = true,
+        };
+
+    public ValueTask<TransactionResult> ReadAsync(params Operation[] gets) => Store.CommitAsync(Transaction.Of(gets));
+
+    /// <summary>Reads any number of keys or ranges in one round trip, but not at one revision.</summary>
+    public async ValueTask<List<(KeyValue[] Items, long Revision)>> ReadEachAsync(IEnumerable<Operation> gets)
+    {
+        int size = Math.Min(MaxJobsPerRead, Store.Limits.MaxOperations);
+        List<ValueTask<TransactionResult>> reads = [.. gets.Chunk(size).Select(ReadAsync)];
+        List<(KeyValue[], long)> found = [];
+        foreach (ValueTask<TransactionResult> read in reads)
+        {
+            TransactionResult result = await read.ConfigureAwait(false);
+            found.AddRange(result.Results.Select(get => (get.Items, result.Revision)));
+        }
+
+        return found;
+    }
+
+    /// <summary>Returns a version for each id, in order.</summary>
+    public async ValueTask<JobVersion[]> ReadJobsAsync(IReadOnlyList<string> ids)
+    {
+        var records = await ReadEachAsync(ids.Select(id => Operation.Get(Keys.Job(id)))).ConfigureAwait(false);
+        return [.. ids.Zip(records, (id, record) => Decode(id, record.Items.FirstOrDefault()))];
+    }
+
+    public async ValueTask ReadHeadAsync() => Head.Update(await ReadAsync(QueueHead.Reads(Keys)).ConfigureAwait(false));
+
+    /// <summary>Logs why a request must be repeated, once a minute. The node logs a lost quorum or session.</summary>
+    public void Report(Exception error)
+    {
+        long now = Loop.Time.GetTimestamp();
+        if (error is NoQuorumException or OutcomeUnknownException or LeaseNotFoundException || now < quietUntil)
+            return;
+        quietUntil = now + Loop.Time.ToTimestamp(TimeSpan.FromMinutes(1));
+        QueueLog.StoreFailed(log, error, Keys.Name);
+    }
+
+    private JobVersion Decode(string id, KeyValue? record)
+    {
+        if (record is null)
+            return default;
+        try
+        {
+            return new JobVersion(StoredJob.Decode(id, record.Value.Span), record.ModRevision);
+        }
+        catch (WireFormatException e)
+        {
+            node.LockService.ForeignRecords.PassedOver(record.Key, e.Message);
+            return new JobVersion(null, record.ModRevision);
+        }
+    }
+}

@@ -1,0 +1,60 @@
+using Paxtor.Coordination;
+
+namespace Paxtor.JobQueues;
+
+/// <summary>The summary of a queue at one revision. Reading it takes no longer for a large backlog.</summary>
+/// <param name="Info">What applications see.</param>
+/// <param name="Workers">The sessions of the nodes that have workers.</param>
+/// <param name="FirstReady">The earliest <see cref="StoredJob.At"/> of a ready job.</param>
+/// <param name="FirstScheduled">The earliest <see cref="StoredJob.At"/> of a scheduled job.</param>
+/// <param name="Revision">The revision.</param>
+internal sealed record QueueSurvey(
+    JobQueueInfo Info,
+    long[] Workers,
+    long? FirstReady,
+    long? FirstScheduled,
+    long Revision
+)
+{
+    /// <summary>Also updates the queue's <see cref="QueueStore.Head"/>.</summary>
+    public static async ValueTask<QueueSurvey> ReadAsync(QueueStore queue)
+    {
+        QueueKeys keys = queue.Keys;
+        Operation[] reads =
+        [
+            Operation.Get(KeyRange.Prefix(keys.Workers)),
+            ReadFirst(JobStage.Ready),
+            ReadFirst(JobStage.Scheduled),
+            ReadFirst(JobStage.Blocked),
+            .. QueueHead.Reads(keys),
+        ];
+        TransactionResult read = await queue.ReadAsync(reads).ConfigureAwait(false);
+        queue.Head.Update(read);
+
+        long[] workers = [.. read.Results[0].Items.Select(static worker => worker.Lease.Value)];
+        long? ready = TimeOf(read.Results[1].First, JobStage.Ready);
+        long? scheduled = TimeOf(read.Results[2].First, JobStage.Scheduled);
+        long? blocked = TimeOf(read.Results[3].First, JobStage.Blocked);
+        long now = queue.Now;
+        long oldest = new[] { now, ready ?? now, scheduled ?? now, blocked ?? now }.Min();
+        QueueCounts counts = queue.Head.Total;
+        JobQueueInfo info = new()
+        {
+            Name = keys.Name,
+            IsPaused = queue.Head.IsPaused,
+            Nodes = workers.Length,
+            Scheduled = counts.Scheduled,
+            Blocked = counts.Blocked,
+            Ready = counts.Ready,
+            Running = counts.Running,
+            Failed = counts.Failed,
+            OldestAge = TimeSpan.FromMilliseconds(now - oldest),
+            BacklogBytes = counts.Size,
+        };
+        return new QueueSurvey(info, workers, ready, scheduled, read.Revision);
+
+        Operation ReadFirst(JobStage stage) => QueueStore.First(KeyRange.Prefix(keys.Index(stage)), 1);
+
+        long? TimeOf(KeyValue? entry, JobStage stage) => entry is null ? null : keys.NumberOf(entry, stage);
+    }
+}

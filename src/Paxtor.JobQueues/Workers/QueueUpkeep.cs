@@ -1,0 +1,285 @@
+using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
+using Paxtor.Foundation.Time;
+using Paxtor.Foundation.Wire;
+using Paxtor.Loop;
+using Paxtor.Node;
+using Paxtor.Processes;
+using Paxtor.Sessions;
+
+namespace Paxtor.JobQueues;
+
+/// <summary>
+/// Follows a queue for a node's workers, and makes the changes that nobody requests: restarts the jobs of ended
+/// sessions, and advances those whose time has come. Each node with workers does so, and the first wins. On the loop.
+/// </summary>
+internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers) : IWatchObserver
+{
+    private const int PageSize = 240;
+
+    /// <summary>Signals and the member list say when to act. This updates the gauges, and covers a clock step.</summary>
+    private static readonly TimeSpan InspectionInterval = TimeSpan.FromSeconds(5);
+
+    private readonly LoopAutoResetEvent wake = new(queue.Loop);
+    private IWatch? watch;
+    private bool isStopped;
+
+    /// <summary>The timestamp of the next inspection.</summary>
+    private long inspectAt;
+
+    /// <summary>The earliest time of a scheduled job.</summary>
+    private long? scheduledFrom;
+
+    /// <summary>The time from which completed jobs are yet to be checked for expiry.</summary>
+    private long? expiringFrom;
+
+    /// <summary>The revision of the latest signal that has asked for an inspection.</summary>
+    public long InspectionRevision { get; private set; }
+
+    private TimeProvider Time => queue.Loop.Time;
+
+    public void Start()
+    {
+        queue.OnSignal = OnSignal;
+        queue.Head.OnPaused = InspectSoon;
+        InspectSoon();
+        LoopTasks.Run(queue.Loop, RunAsync());
+    }
+
+    public void Stop()
+    {
+        isStopped = true;
+        wake.Set();
+    }
+
+    public void InspectSoon()
+    {
+        inspectAt = Time.GetTimestamp();
+        wake.Set();
+    }
+
+    void IWatchObserver.OnEvents(IReadOnlyList<WatchEvent> events, long revision)
+    {
+        foreach ((WatchEventKind kind, KeyValue signal) in events)
+        {
+            bool isOwn = signal.Lease == queue.Node.Sessions.Valid?.Lease;
+            if (kind != WatchEventKind.Put || isOwn)
+                continue;
+            try
+            {
+                OnSignal(QueueSignal.Decode(signal.Value.Span), signal.ModRevision);
+            }
+            catch (WireFormatException e)
+            {
+                queue.Report(e);
+            }
+        }
+    }
+
+    void IWatchObserver.OnEnded(StoreException reason)
+    {
+        watch = null;
+        if (reason is CompactedException)
+            InspectSoon();
+        else
+            queue.Report(reason);
+    }
+
+    private void OnSignal(QueueSignal signal, long revision)
+    {
+        if (signal.NeedsInspection)
+        {
+            InspectionRevision = revision;
+            InspectSoon();
+        }
+
+        NoticeScheduled(signal.ScheduledFrom);
+        if (signal.OnlyJob is null)
+            workers.Scanner.Notice(signal.ReadyFrom);
+        else
+            workers.Scanner.Notice(signal.OnlyJob, revision);
+        workers.Dispatch();
+    }
+
+    private void NoticeScheduled(long? from)
+    {
+        if (from is null || from >= scheduledFrom)
+            return;
+        scheduledFrom = from;
+        wake.Set();
+    }
+
+    private async ValueTask RunAsync()
+    {
+        using IDisposable members = queue.Node.Members!.Observe(InspectSoon);
+        RetryBackoff backoff = new(queue.Loop.Random);
+        while (!isStopped)
+        {
+            TimeSpan delay;
+            try
+            {
+                delay = await StepAsync().ConfigureAwait(false);
+                backoff = new RetryBackoff(queue.Loop.Random);
+            }
+#pragma warning disable CA1031 // It is reported. If it left this method, it would end the node.
+            catch (Exception e)
+#pragma warning restore CA1031
+            {
+                queue.Report(e);
+                inspectAt = Time.GetTimestamp();
+                delay = backoff.Next();
+            }
+
+            if (delay > TimeSpan.Zero)
+                await wake.WaitAsync(delay).ConfigureAwait(false);
+        }
+
+        watch?.Dispose();
+        QueueTelemetry.Withdraw(queue);
+    }
+
+    /// <summary>Does a bounded part of what is due, and returns the time until more is.</summary>
+    private async ValueTask<TimeSpan> StepAsync()
+    {
+        Session session = queue.Node.Sessions.Valid ?? throw new NoQuorumException("The node has no session.");
+        if (inspectAt <= Time.GetTimestamp())
+        {
+            inspectAt = Time.GetTimestamp() + Time.ToTimestamp(InspectionInterval);
+            await InspectAsync(session).ConfigureAwait(false);
+        }
+
+        if (scheduledFrom <= queue.Now)
+        {
+            long from = scheduledFrom.Value;
+            scheduledFrom = null;
+            NoticeScheduled(await ElapseAsync(session, JobStage.Scheduled, from).ConfigureAwait(false));
+        }
+
+        if (expiringFrom is not null)
+        {
+            long? next = await ElapseAsync(session, JobStage.Completed, expiringFrom.Value).ConfigureAwait(false);
+            expiringFrom = next <= queue.Now - 1000 ? next : null; // The last second's can wait for an inspection.
+        }
+
+        double milliseconds = Math.Min(
+            Time.Until(inspectAt).TotalMilliseconds,
+            (scheduledFrom - queue.Now) ?? long.MaxValue
+        );
+        return expiringFrom is null ? TimeSpan.FromMilliseconds(Math.Ceiling(milliseconds)) : TimeSpan.Zero;
+    }
+
+    private async ValueTask InspectAsync(Session session)
+    {
+        FollowReplacedSessions();
+
+        // Before the workers' keys are read: a claim writes its worker's key, so one that is missing later has expired.
+        KeyRange runningIndex = KeyRange.Prefix(queue.Keys.Index(JobStage.Running));
+        (List<KeyValue> running, _) = await queue.Store.ScanAsync(runningIndex).ConfigureAwait(false);
+        QueueSurvey survey = await QueueSurvey.ReadAsync(queue).ConfigureAwait(false);
+        watch ??= queue.Store.Watch(new WatchRequest(KeyRange.Single(queue.Keys.Signal), survey.Revision + 1), this);
+        QueueTelemetry.Publish(queue, survey.Info);
+
+        int rank = Array.IndexOf(survey.Workers, session.Lease.Value);
+        if (rank < 0)
+        {
+            await RegisterAsync(session).ConfigureAwait(false);
+            InspectSoon();
+            return;
+        }
+
+        if (rank == 0 && queue.Head.Total.Completed > 0)
+            expiringFrom ??= 0;
+        NoticeScheduled(survey.FirstScheduled);
+        workers.Scanner.Share = (rank, survey.Workers.Length);
+        workers.Scanner.Notice(survey.FirstReady);
+        RestartOrphans(session, running, survey.Workers);
+        workers.Dispatch();
+        await CancelStoppedAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// A node that restarts under its name replaces its crashed session in the member list, which then reports no
+    /// change when that session expires.
+    /// </summary>
+    private void FollowReplacedSessions()
+    {
+        MemberList members = queue.Node.Members!;
+        foreach (Member replaced in members.AllSessions.Where(one => members.Find(one.Name)?.Lease != one.Lease))
+            replaced.Left.UnsafeRegister(_ => InspectSoon(), null);
+    }
+
+    /// <summary>Tells the other nodes to leave this one a share of the jobs, and creates the queue.</summary>
+    private async ValueTask RegisterAsync(Session session)
+    {
+        QueueKeys keys = queue.Keys;
+        StoreKey own = keys.Workers.Append(QueueKeys.Number(session.Lease.Value));
+        List<Operation> puts =
+        [
+            Operation.Put(own, default, session.Lease),
+            Operation.Put(keys.Signal, QueueSignal.Inspect.Encode(), session.Lease),
+        ];
+        if (queue.Head.Revision == 0)
+            puts.Add(Operation.Put(keys.Queue, default));
+        // A late copy must overwrite neither the writer's stamp nor a pause.
+        Compare[] conditions = [Compare.CreateIs(own, 0), Compare.ModIs(keys.Queue, queue.Head.Revision)];
+        await queue.Store.CommitAsync(new Transaction(conditions, [.. puts], [])).ConfigureAwait(false);
+    }
+
+    private void RestartOrphans(Session session, List<KeyValue> running, long[] liveSessions)
+    {
+        foreach (KeyValue entry in running)
+        {
+            long lease = queue.Keys.NumberOf(entry, JobStage.Running);
+            if (liveSessions.Contains(lease))
+                continue;
+            workers.Writer.Submit(
+                new JobChange(QueueKeys.IdOf(entry), (job, moment) => workers.EndLost(job, lease, moment))
+                {
+                    Session = session,
+                    OnDone = result => workers.ReportFailure(result.IsChanged ? result.Job : null, null),
+                }
+            );
+        }
+    }
+
+    private async ValueTask CancelStoppedAsync()
+    {
+        RunningAttempt[] attempts = [.. workers.Running];
+        JobVersion[] jobs = await queue.ReadJobsAsync([.. attempts.Select(static a => a.Job.Id)]).ConfigureAwait(false);
+        foreach ((RunningAttempt attempt, JobVersion stored) in attempts.Zip(jobs))
+        {
+            if (stored.Job?.Stop is JobStop.Cancel or JobStop.Delete)
+                attempt.Cancel(AttemptEnd.Cancelled);
+        }
+    }
+
+    /// <summary>Advances one page of the jobs whose time has come, and returns the time of the next.</summary>
+    private async ValueTask<long?> ElapseAsync(Session session, JobStage stage, long from)
+    {
+        QueueKeys keys = queue.Keys;
+        StoreKey future = keys.Index(stage, queue.Now + 1);
+        Operation readDue = QueueStore.First(KeyRange.Between(keys.Index(stage, from), future), PageSize + 1);
+        Operation readNext = QueueStore.First(KeyRange.Between(future, KeyRange.Prefix(keys.Index(stage)).End), 1);
+        TransactionResult read = await queue.ReadAsync(readDue, readNext).ConfigureAwait(false);
+        KeyValue[] due = read.Results[0].Items;
+
+        LoopCompletion<bool>? last = null;
+        foreach (KeyValue entry in due.Take(PageSize))
+        {
+            LoopCompletion<bool> done = new(queue.Loop);
+            workers.Writer.Submit(
+                new JobChange(QueueKeys.IdOf(entry), JobTransitions.Elapse)
+                {
+                    Session = session,
+                    OnDone = _ => done.TrySetResult(true),
+                }
+            );
+            last = done;
+        }
+
+        if (last is not null)
+            await last.Task.ConfigureAwait(false);
+        KeyValue? next = due.Length > PageSize ? due[^1] : read.Results[1].First;
+        return next is null ? null : keys.NumberOf(next, stage);
+    }
+}

@@ -1,0 +1,195 @@
+using Paxtor.Loop;
+using Paxtor.Sessions;
+using Paxtor.Store;
+
+namespace Paxtor.JobQueues;
+
+/// <summary>One node's workers for one queue: claims a job for each free one, and records its end. On the loop.</summary>
+/// <remarks>A worker is only a number. Its completion and its next claim share a commit.</remarks>
+internal sealed class QueueWorkers
+{
+    private readonly QueueStore queue;
+    private readonly JobQueueOptions options;
+    private readonly JobBinder binder;
+    private readonly Stack<int> free;
+    private readonly LoopAutoResetEvent released;
+
+    /// <summary>The attempts whose handlers have not returned, by worker.</summary>
+    private readonly Dictionary<int, RunningAttempt> running = [];
+
+    /// <summary>
+    /// The jobs from the request for their claim until their end is committed. This node does not claim them again,
+    /// even in a new session, so a handler that ignores its token never overlaps with itself in one process.
+    /// </summary>
+    /// <remarks>The value is the latest version that the scanner has offered meanwhile, if any.</remarks>
+    private readonly Dictionary<string, JobVersion> held = new(StringComparer.Ordinal);
+    private bool isStopping;
+    private bool isCancelled;
+
+    public QueueWorkers(QueueStore queue, JobQueueOptions options, JobBinder binder)
+    {
+        this.queue = queue;
+        this.options = options;
+        this.binder = binder;
+        free = new Stack<int>(Enumerable.Range(0, options.Workers));
+        released = new LoopAutoResetEvent(queue.Loop);
+        Writer = new QueueWriter(queue, queue.Keys.Workers, options.LimitPerKey);
+        Scanner = new ReadyScanner(queue, options.Workers, Dispatch);
+        Upkeep = new QueueUpkeep(queue, this);
+    }
+
+    public QueueWriter Writer { get; }
+
+    public ReadyScanner Scanner { get; }
+
+    public QueueUpkeep Upkeep { get; }
+
+    public IReadOnlyCollection<RunningAttempt> Running => running.Values;
+
+    private bool IsClaiming => free.Count + running.Count < options.Workers;
+
+    public void Start() => Upkeep.Start();
+
+    /// <summary>Claims no more jobs, and waits until the ends of all attempts are recorded.</summary>
+    public async ValueTask StopAsync()
+    {
+        isStopping = true;
+        while (held.Count > 0)
+            await released.WaitAsync().ConfigureAwait(false);
+        Upkeep.Stop();
+    }
+
+    /// <summary>Cancels all attempts for a shutdown.</summary>
+    public void CancelAll()
+    {
+        isStopping = true;
+        isCancelled = true;
+        foreach (RunningAttempt attempt in running.Values)
+            attempt.Cancel(AttemptEnd.ShutDown);
+    }
+
+    /// <summary>Claims jobs for the free workers.</summary>
+    public void Dispatch()
+    {
+        Session? session = queue.Node.Sessions.Valid;
+        if (session is null || isStopping || queue.Head.IsPaused)
+            return;
+        // While this node's claims are on their way, so are those of the others, whose jobs then only seem ready.
+        while (free.Count > 0 && Scanner.TryTake(mayTakeOthers: !IsClaiming, out JobVersion ready))
+        {
+            if (!held.TryGetValue(ready.Job!.Id, out JobVersion skipped))
+                Claim(session, ready, free.Pop());
+            else if (ready.Revision > skipped.Revision)
+                held[ready.Job.Id] = ready;
+        }
+    }
+
+    /// <summary>Ends an attempt whose session no longer exists.</summary>
+    public StoredJob? EndLost(StoredJob? job, long lease, Moment moment) =>
+        End(job, lease, AttemptEnd.Lost, $"The node {job?.Node} crashed or lost its session.", moment);
+
+    /// <summary>Logs and counts what has become of a job whose attempt has failed.</summary>
+    public void ReportFailure(StoredJob? job, Exception? error)
+    {
+        if (job is null || job.Error.Length == 0)
+            return; // It was deleted or replaced.
+        string reason = job.Error.Split('\n', 2)[0].TrimEnd();
+        bool isGivenUp = job.Stage == JobStage.Failed || job.Attempts == 0;
+        if (isGivenUp)
+        {
+            QueueTelemetry.GivenUp(queue.Keys.Name);
+            QueueLog.GivenUp(queue.Log, error, job.Id, queue.Keys.Name, reason);
+        }
+        else
+        {
+            DateTimeOffset next = StoredTime.Read(Math.Max(job.At, queue.Now));
+            QueueLog.Retrying(queue.Log, error, job.Attempts, job.Id, queue.Keys.Name, next, reason);
+        }
+    }
+
+    private StoredJob? End(StoredJob? job, long lease, AttemptEnd end, string error, Moment moment) =>
+        JobTransitions.RunsUnder(job, lease)
+            ? JobTransitions.End(job!, end, error, options, queue.Loop.Random, moment)
+            : job;
+
+    private void Claim(Session session, JobVersion ready, int worker)
+    {
+        string id = ready.Job!.Id;
+        string node = queue.Node.Sessions.Record.Node;
+        held.Add(id, default);
+        Writer.Submit(
+            new JobChange(id, (job, moment) => JobTransitions.Claim(job, session.Lease.Value, worker, node, moment))
+            {
+                Expected = ready,
+                Session = session,
+                OnDone = OnClaimed,
+            }
+        );
+
+        void OnClaimed(ChangeResult result)
+        {
+            if (!result.IsChanged)
+            {
+                free.Push(worker);
+                Release(id, result.Stored);
+                Dispatch();
+                return;
+            }
+
+            RunningAttempt attempt = new(queue, session, result.Stored);
+            running.Add(worker, attempt);
+            if (Upkeep.InspectionRevision > result.Stored.Revision)
+                Upkeep.InspectSoon(); // A request to stop the job may have overtaken this answer.
+            if (isCancelled)
+                attempt.Cancel(AttemptEnd.ShutDown);
+            attempt.Start(binder, options.RunTimeout, OnReturned);
+            Dispatch();
+        }
+    }
+
+    private void OnReturned(RunningAttempt attempt)
+    {
+        running.Remove(attempt.Job.Worker);
+        RecordEnd(attempt);
+        // The writer keeps the order, so the worker's next claim cannot be committed before this end.
+        free.Push(attempt.Job.Worker);
+        Dispatch();
+    }
+
+    private void RecordEnd(RunningAttempt attempt)
+    {
+        string id = attempt.Job.Id;
+        Writer.Submit(
+            new JobChange(id, (job, moment) => End(job, attempt.Job.Lease, attempt.End, attempt.ErrorText, moment))
+            {
+                Expected = attempt.Claim,
+                Session = attempt.Session,
+                BacklogLimit = options.MaxBacklogBytes,
+                OnDone = OnRecorded,
+            }
+        );
+
+        void OnRecorded(ChangeResult result)
+        {
+            Release(id, result.Stored);
+            if (!result.IsChanged)
+                QueueLog.Stale(queue.Log, attempt.Error, id, queue.Keys.Name);
+            else if (attempt.Error is not null && string.IsNullOrEmpty(result.Job?.Error))
+                QueueLog.ThrewWhenCancelled(queue.Log, attempt.Error, id, queue.Keys.Name);
+            else if (attempt.Error is not null)
+                ReportFailure(result.Job, attempt.Error);
+        }
+    }
+
+    private void Release(string id, JobVersion known)
+    {
+        held.Remove(id, out JobVersion skipped);
+        released.Set();
+        if (skipped.Job is null || skipped.Revision < known.Revision)
+            return;
+
+        // It may still be ready, and no further signal would say so.
+        Scanner.Notice(skipped.Job.At);
+        Dispatch();
+    }
+}

@@ -1,0 +1,143 @@
+using System.Diagnostics;
+using Paxtor.Foundation.Loop;
+using Paxtor.Processes;
+using Paxtor.Sessions;
+using Paxtor.Store;
+
+namespace Paxtor.JobQueues;
+
+/// <summary>Deserializes a job's arguments, and returns the code that runs an attempt with them.</summary>
+internal delegate Func<JobAttempt, CancellationToken, Task> JobBinder(byte[] arguments);
+
+/// <summary>Runs a claimed job's handler off the loop, and cancels it when it must stop.</summary>
+#pragma warning disable CA1001 // The source has no timer, and may be cancelled at any time.
+internal sealed class RunningAttempt(QueueStore queue, Session session, JobVersion claim) : SessionResource
+#pragma warning restore CA1001
+{
+    private readonly CancellationTokenSource cancellation = new();
+    private LoopTimer? timeout;
+
+    /// <summary>Set once: by the handler's return, or by the reason to cancel it, whichever comes first.</summary>
+    private Ending? ending;
+
+    public Session Session => session;
+
+    public JobVersion Claim => claim;
+
+    public StoredJob Job => claim.Job!;
+
+    public AttemptEnd End => ending!.End;
+
+    public Exception? Error => ending!.Error;
+
+    /// <summary>The text of <see cref="Error"/>, taken off the loop since it can run the application's code.</summary>
+    public string ErrorText { get; private set; } = "";
+
+    /// <summary>A handler that ignores its token is stopped by fencing tokens alone.</summary>
+    public override bool MustEndNode => false;
+
+    private ProcessScheduler Scheduler => queue.Node.Processes!.Scheduler;
+
+    /// <summary>Starts the handler. Calls back on the loop once it has returned.</summary>
+    public void Start(JobBinder binder, TimeSpan? limit, Action<RunningAttempt> onReturned)
+    {
+        IsWorking = true;
+        if (!session.TryAttach(this))
+            MarkLost();
+        if (limit is not null)
+        {
+            timeout = queue.Loop.CreateTimer(_ => TimeOut(limit.Value), null);
+            timeout.Arm(limit.Value);
+        }
+
+        Scheduler.Queue(attempt => _ = attempt.RunAsync(binder, onReturned), this);
+    }
+
+    /// <summary>Cancels the handler's token, unless the attempt already has an end. Thread-safe.</summary>
+    public void Cancel(AttemptEnd end, Exception? error = null)
+    {
+        if (TryEnd(end, error))
+            Scheduler.Queue(static attempt => attempt.RunLostCallbacks(), this);
+    }
+
+    public override bool MarkLost()
+    {
+        TryEnd(AttemptEnd.Lost);
+        return true;
+    }
+
+    public override void RunLostCallbacks()
+    {
+        try
+        {
+            cancellation.Cancel();
+        }
+        catch (AggregateException e)
+        {
+            QueueLog.ThrewWhenCancelled(queue.Log, e, Job.Id, queue.Keys.Name);
+        }
+    }
+
+    private bool TryEnd(AttemptEnd end, Exception? error = null) =>
+        Interlocked.CompareExchange(ref ending, new Ending(end, error), null) is null;
+
+    private void TimeOut(TimeSpan limit)
+    {
+        if (Volatile.Read(ref ending) is null)
+            QueueLog.TimedOut(queue.Log, Job.Id, queue.Keys.Name, limit);
+        Cancel(AttemptEnd.Failed, new TimeoutException($"The attempt exceeded JobQueueOptions.RunTimeout, {limit}."));
+    }
+
+    private async Task RunAsync(JobBinder binder, Action<RunningAttempt> onReturned)
+    {
+        TimeProvider time = Scheduler.Time;
+        long startedAt = time.GetTimestamp();
+        Activity? span = QueueTelemetry.StartAttempt(queue.Keys.Name, Job);
+        await CallHandlerAsync(binder).ConfigureAwait(OwnContext.IsCurrent);
+        if (Error is not null)
+            ErrorText = FaultInfo.Text(Error, static e => e.ToString()) ?? "";
+        QueueTelemetry.EndAttempt(queue.Keys.Name, span, End, Error, time.GetElapsedTime(startedAt));
+        IsWorking = false;
+        session.Detach(this);
+        queue.Loop.Post(
+            attempt =>
+            {
+                timeout?.Dispose();
+                onReturned(attempt);
+            },
+            this
+        );
+    }
+
+    private async Task CallHandlerAsync(JobBinder binder)
+    {
+        JobAttempt attempt = new()
+        {
+            Queue = queue.Keys.Name,
+            Id = Job.Id,
+            Key = Job.Key.Length == 0 ? null : Job.Key,
+            Due = StoredTime.Read(Job.Due),
+            Number = Job.Attempts,
+            Token = session.TokenBase + claim.Revision,
+        };
+        Func<JobAttempt, CancellationToken, Task>? handler = null;
+        try
+        {
+            handler = binder(Job.Arguments);
+            // The thread pool may have been starved, or the process paused, since the claim.
+            if (session.IsValid && Volatile.Read(ref ending) is null)
+                await handler(attempt, cancellation.Token).ConfigureAwait(OwnContext.IsCurrent);
+            TryEnd(session.IsValid ? AttemptEnd.Completed : AttemptEnd.Lost);
+        }
+#pragma warning disable CA1031 // It is logged, and stored with the job.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            bool isFirst = TryEnd(handler is null ? AttemptEnd.Unreadable : AttemptEnd.Failed, e);
+            if (!isFirst && e is not OperationCanceledException)
+                QueueLog.ThrewWhenCancelled(queue.Log, e, Job.Id, queue.Keys.Name);
+        }
+    }
+
+    private sealed record Ending(AttemptEnd End, Exception? Error);
+}
