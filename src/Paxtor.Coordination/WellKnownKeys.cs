@@ -40,7 +40,8 @@ public static class WellKnownKeys
     internal static StoreKey NameStatePrefix { get; } = StatePrefix.Append("n/"u8);
 
     /// <summary>The prefix of the records of queued jobs.</summary>
-    internal static StoreKey QueuedJobPrefix { get; } = StatePrefix.Append("q/"u8);
+    /// <remarks>Commands of all releases take every key from <c>n/</c> to <c>s/</c> for a state.</remarks>
+    internal static StoreKey QueuedJobPrefix { get; } = StatePrefix.Append("w/"u8);
 
     /// <summary>The prefix of the keys that wake the workers of job queues.</summary>
     internal static StoreKey QueueSignalPrefix { get; } = StoreKey.FromText("paxtor/queues/");

@@ -10,7 +10,7 @@ public static class JobQueueExtensions
 #pragma warning disable RS0026 // The number of type arguments tells the overloads apart.
     /// <summary>Adds a queue, and runs its jobs on this node while the host runs.</summary>
     /// <typeparam name="TJob">The type of the jobs' arguments.</typeparam>
-    /// <typeparam name="THandler">The handler, which is registered as a scoped service unless it is one already.</typeparam>
+    /// <typeparam name="THandler">The handler, which becomes a scoped service unless it is registered.</typeparam>
     /// <inheritdoc cref="AddJobQueue{TJob}"/>
     public static IServiceCollection AddJobQueue<
         TJob,

@@ -10,7 +10,7 @@ internal static partial class QueueLog
     [LoggerMessage(
         EventId = 700,
         Level = LogLevel.Warning,
-        Message = "Attempt {Attempt} at the job {Job} of the queue {Queue} failed; the next is due at {Next:u}. {Reason}"
+        Message = "Attempt {Attempt} at the job {Job} of the queue {Queue} failed; the next is at {Next:u}. {Reason}"
     )]
     public static partial void Retrying(
         ILogger log,

@@ -119,8 +119,8 @@ internal sealed class JobQueue<TJob> : JobQueue, IJobQueue<TJob>, IOutboxQueue<T
         catch (Exception) when (writer.IsOverLimit)
         {
             throw new LimitReachedException(
-                $"The job was not enqueued to '{Name}', because its arguments exceed {MaxArgumentBytes:N0} bytes. Store "
-                    + "large data elsewhere, and pass its id."
+                $"The job was not enqueued to '{Name}', because its arguments exceed {MaxArgumentBytes:N0} bytes. "
+                    + "Store large data elsewhere, and pass its id."
             );
         }
     }

@@ -57,7 +57,7 @@ internal sealed class NodeQueues
         return RunAsync(runtime => change(ClientOf(runtime, queue)), cancellationToken);
     }
 
-    /// <summary>Starts the node if needed, runs code on its loop, and turns the store's errors into public ones.</summary>
+    /// <summary>Starts the node if needed, runs code on its loop, and translates the store's errors.</summary>
     public async Task<T> RunAsync<T>(Func<NodeRuntime, ValueTask<T>> action, CancellationToken cancellationToken)
     {
         await Node.WhenStartedAsync(cancellationToken).ConfigureAwait(false);

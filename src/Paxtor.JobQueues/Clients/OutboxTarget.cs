@@ -101,7 +101,7 @@ internal sealed class OutboxTarget(JobQueue queue)
         foreach ((string row, NewJob job) in rows)
         {
             OutboxOrigin origin = new(ReceiptOf(row), revision);
-            client.Enqueue(job, queue.Options.MaxBacklogBytes, origin, result => OnDone(row, result), laterRows.Token);
+            client.Submit(job, queue.Options.MaxBacklogBytes, origin, result => OnDone(row, result), laterRows.Token);
         }
 
         if (rows.Count > 0)
@@ -115,7 +115,9 @@ internal sealed class OutboxTarget(JobQueue queue)
             if (result.Error is null)
                 enqueued.Add(row);
             else
+#pragma warning disable VSTHRD103 // The token has no callbacks, and the writer must see it at once.
                 laterRows.Cancel(); // Before the writer's next batch, whose rows would overtake this one.
+#pragma warning restore VSTHRD103
             unanswered--;
             if (unanswered == 0)
                 done.TrySetResult(true);

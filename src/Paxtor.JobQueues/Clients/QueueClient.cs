@@ -15,7 +15,7 @@ internal sealed class QueueClient(QueueStore queue, TimeSpan patience)
     public ValueTask<EnqueueResult> EnqueueAsync(NewJob job, long? backlogLimit, CancellationToken cancellationToken)
     {
         LoopCompletion<EnqueueResult> done = new(queue.Loop);
-        Enqueue(job, backlogLimit, null, OnDone, cancellationToken);
+        Submit(job, backlogLimit, null, OnDone, cancellationToken);
         return done.Task;
 
         void OnDone(ChangeResult result)
@@ -27,7 +27,7 @@ internal sealed class QueueClient(QueueStore queue, TimeSpan patience)
         }
     }
 
-    public void Enqueue(
+    public void Submit(
         NewJob job,
         long? backlogLimit,
         OutboxOrigin? origin,

@@ -6,7 +6,7 @@ using Paxtor.Hosting;
 
 namespace Paxtor.JobQueues;
 
-/// <summary>A queue that the application has added. Its <see cref="JobQueue"/> is a service keyed by its name.</summary>
+/// <summary>A queue of the application. Its <see cref="JobQueue"/> is a service keyed by its name.</summary>
 internal sealed class QueueRegistration(string name, Type jobType, string cluster)
 {
     private Type? handlerType;

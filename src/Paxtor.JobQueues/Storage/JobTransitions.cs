@@ -29,7 +29,7 @@ internal enum AttemptEnd
 /// <param name="IsFull">Whether the backlog is at its limit.</param>
 internal readonly record struct Moment(long Now, long Order, bool IsPaused, bool IsFull);
 
-/// <summary>The life of a job, without I/O. Each method returns the new record, the same one, or null for none.</summary>
+/// <summary>The life of a job, without I/O. Each method returns the new record, the same one, or null.</summary>
 /// <remarks>
 /// <code>
 /// enqueue → Scheduled → Blocked → Ready → Running → Completed or Failed

@@ -5,7 +5,7 @@ namespace Paxtor.JobQueues;
 /// <summary>Enforces the limit of one key in a commit that changes some of its jobs.</summary>
 /// <remarks>
 /// <para>The key's gate counts its admitted jobs. The others are blocked in the key's line, outside the ready index,
-/// so they cost other keys nothing. At its limit, a gate is compared but not written, so writers do not conflict.</para>
+/// so they cost other keys nothing. At its limit, a gate is only compared, so writers do not conflict.</para>
 /// <para>Nodes that only enqueue do not know the limit. They use the one in the gate, or 1, and the worker that claims
 /// the first job corrects it. To bound a commit, each changed job admits at most one more, whose claim admits the next.
 /// </para>
@@ -47,13 +47,13 @@ internal sealed class KeyAdmission(string key)
 
         // A node far from the store would lose each race for the start of a busy line, and so commit nothing at all.
         // Above a limit of one no order is promised, so after repeated conflicts it admits jobs from further back.
-        int skipped = limit > 1 ? Math.Clamp(16 * (reads.Retries - 1), 0, MaxSkipped) : 0;
+        int toSkip = limit > 1 ? Math.Clamp(16 * (reads.Retries - 1), 0, MaxSkipped) : 0;
 
         // Twice as many, since the changed jobs may themselves be the first in the line.
-        await reads.LoadKeysAsync(all.Select(one => (one.Key, skipped + (2 * one.changedJobs)))).ConfigureAwait(false);
+        await reads.LoadKeysAsync(all.Select(one => (one.Key, toSkip + (2 * one.changedJobs)))).ConfigureAwait(false);
         foreach (KeyAdmission one in all)
         {
-            one.skipped = skipped;
+            one.skipped = toSkip;
             one.Open(queue.Keys, reads.Keys[one.Key], edit, limit);
         }
 

@@ -8,7 +8,7 @@ namespace Paxtor.JobQueues;
 /// <summary>Commits changes to jobs in order, each at most once, and as many at a time as fit. On the loop.</summary>
 /// <remarks>
 /// <para>It is optimistic: if another writer has changed what a batch has read, the batch is computed again. After an
-/// unknown outcome, the session's fence stops late copies, and the writer's stamp says whether one was committed.</para>
+/// unknown outcome, the session's fence stops late copies, and the writer's stamp says whether one committed.</para>
 /// <para>A node's workers and its callers have a writer each, so completions never wait behind enqueues.</para>
 /// </remarks>
 /// <param name="queue">The queue.</param>

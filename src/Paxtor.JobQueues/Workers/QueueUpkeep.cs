@@ -17,7 +17,7 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers) : IWat
 {
     private const int PageSize = 240;
 
-    /// <summary>Signals and the member list say when to act. This updates the gauges, and covers a clock step.</summary>
+    /// <summary>Signals and the member list say when to act. This updates gauges, and covers clock steps.</summary>
     private static readonly TimeSpan InspectionInterval = TimeSpan.FromSeconds(5);
 
     private readonly LoopAutoResetEvent wake = new(queue.Loop);

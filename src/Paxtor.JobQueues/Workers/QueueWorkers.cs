@@ -4,7 +4,7 @@ using Paxtor.Store;
 
 namespace Paxtor.JobQueues;
 
-/// <summary>One node's workers for one queue: claims a job for each free one, and records its end. On the loop.</summary>
+/// <summary>A node's workers for a queue: claims a job for each free one, and records its end. On the loop.</summary>
 /// <remarks>A worker is only a number. Its completion and its next claim share a commit.</remarks>
 internal sealed class QueueWorkers
 {

@@ -21,7 +21,7 @@ internal sealed class ReadyScanner(QueueStore queue, int workers, Action onFound
     private const int MaxPage = 512;
 
     /// <summary>How long a new job is left to the node whose share it is, so that idle nodes do not all race.</summary>
-    private static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(50);
 
     /// <summary>The number of records to read at a time.</summary>
     private readonly int readAhead = Math.Min(workers, 64);

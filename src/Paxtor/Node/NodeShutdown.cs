@@ -167,7 +167,8 @@ internal sealed partial class NodeShutdown(NodeRuntime node)
         finally
         {
             (node.Loop?.Time as PausingClock)?.Dispose();
-            stoppedSignal.Cancel();
+            // Not inline, because the callers that it releases may dispose the node, and so wait for this method.
+            ThreadPool.UnsafeQueueUserWorkItem(static signal => signal.Cancel(), stoppedSignal, preferLocal: false);
         }
 
         stopped.TrySetResult();

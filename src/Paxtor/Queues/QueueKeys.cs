@@ -7,8 +7,8 @@ namespace Paxtor.JobQueues;
 /// <summary>The keys of one job queue.</summary>
 /// <remarks>
 /// <code>
-/// paxtor/state/queues/NAME                      Queue
-/// paxtor/state/q/NAME/from/ROW                  an outbox row was enqueued, and may still exist
+/// paxtor/state/wq/NAME                          Queue
+/// paxtor/state/w/NAME/from/ROW                  an outbox row was enqueued, and may still exist
 ///                    /job/ID                    StoredJob
 /// paxtor/wake/q/NAME/STAGE/ AT ORDER ID         the index of each stage but "running"; see EntryValueOf
 ///                   /running/ LEASE WORKER      the same; its revision is the attempt's fencing token
@@ -47,7 +47,7 @@ internal sealed class QueueKeys
         Clients = indexes.Append("client/");
     }
 
-    public static StoreKey AllQueues { get; } = WellKnownKeys.StatePrefix.Append("queues/"u8);
+    public static StoreKey AllQueues { get; } = WellKnownKeys.StatePrefix.Append("wq/"u8);
 
     /// <summary>Sorts after the keys of reminders, which begin with a digit.</summary>
     public static StoreKey AllIndexes { get; } = WellKnownKeys.WakePrefix.Append("q/"u8);
@@ -105,7 +105,7 @@ internal sealed class QueueKeys
         return bytes;
     }
 
-    /// <summary>Returns the value of a job's index entries: its id, and a null byte and its key if it is ready.</summary>
+    /// <summary>Returns the value of a job's index entries: its id and, if it is ready, a null byte and key.</summary>
     public static byte[] EntryValueOf(StoredJob job) =>
         Encoding.UTF8.GetBytes(job.Stage == JobStage.Ready && job.Key.Length > 0 ? $"{job.Id}\0{job.Key}" : job.Id);
 

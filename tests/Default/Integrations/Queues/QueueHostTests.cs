@@ -160,8 +160,8 @@ public sealed class QueueHostTests : QueueCluster
 
         void Record(Instrument instrument, double value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
         {
-            string key =
-                $"{instrument.Name["paxtor.queue.".Length..]} {string.Join(' ', tags.ToArray().Select(static t => t.Value))}";
+            string values = string.Join(' ', tags.ToArray().Select(static t => t.Value));
+            string key = $"{instrument.Name["paxtor.queue.".Length..]} {values}";
             highest.AddOrUpdate(key, value, (_, old) => Math.Max(old, value));
         }
     }

@@ -48,7 +48,7 @@ internal sealed class QueueWorkload(
     {
         byte[] arguments = requests.Send(plan, node.Loop);
         NewJob job = NewJob.Create(arguments, plan.Options, node.Loop.Time.GetUtcNow());
-        node.Client.Enqueue(job, backlogLimit, null, OnDone, default);
+        node.Client.Submit(job, backlogLimit, null, OnDone, default);
 
         void OnDone(ChangeResult result)
         {
