@@ -15,6 +15,16 @@ public sealed class PaddedSettingsTests : IDisposable
 
     public void Dispose() => root.Dispose();
 
+    [Fact]
+    public void DataDirectory_IsNotAPaddedFormOfItself()
+    {
+        using TempFolder parent = new();
+        Directory.CreateDirectory(parent["data"]);
+        Directory.CreateDirectory(parent["data\u00a0"]);
+        IEnumerable<string> padded = Paxtor.Node.DataDirectorySetting.PaddedNames(parent["data"]);
+        Assert.Equal([parent["data\u00a0"]], padded.Where(Directory.Exists));
+    }
+
     [Theory]
     [InlineData("{}\r")]
     [InlineData("{} ")]

@@ -61,7 +61,8 @@ internal static class DataDirectorySetting
     }
 
     /// <summary>Returns the directories that padded forms of a path may have created.</summary>
-    private static IEnumerable<string> PaddedNames(string clean)
+    /// <remarks>Not the path itself, which a host that starts at the same time may have filled meanwhile.</remarks>
+    internal static IEnumerable<string> PaddedNames(string clean)
     {
         string path = Path.TrimEndingDirectorySeparator(clean);
         string parent = Path.GetDirectoryName(path) is { Length: > 0 } named ? named : ".";
@@ -75,6 +76,7 @@ internal static class DataDirectorySetting
         Directory.Exists(directory)
             ? Directory
                 .EnumerateDirectories(directory, "*", new EnumerationOptions { AttributesToSkip = FileAttributes.None })
+                .Where(child => Path.GetFileName(child) != cleanName)
                 .Where(child => TypedText.Unpad(Path.GetFileName(child)) == cleanName)
             : [];
 }
