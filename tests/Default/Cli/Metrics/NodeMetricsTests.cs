@@ -15,13 +15,13 @@ public sealed class NodeMetricsTests
         using HttpClient http = new() { BaseAddress = new Uri($"http://127.0.0.1:{ports[3]}") };
         MetricSample[] samples = MetricSample.Parse(await Probe.UntilOkAsync(http, "/metrics"));
 
-        // Those of singletons and pools have keys and names as labels, and a voter has no PostgreSQL.
+        // Those of singletons, queues and pools have keys and names as labels, and a voter has no PostgreSQL.
         string[] counters =
         [
             .. Instruments
                 .All()
                 .Where(static i => i.GetType().Name is "Counter`1" or "ObservableCounter`1")
-                .Where(static i => i.Name.Split('.')[1] is not ("singleton" or "pool" or "postgresql"))
+                .Where(static i => i.Name.Split('.')[1] is not ("singleton" or "queue" or "pool" or "postgresql"))
                 .Select(static i => i.Name.Replace('.', '_') + (i.Unit == "By" ? "_bytes_total" : "_total")),
         ];
         Assert.True(counters.Length > 25);
