@@ -20,7 +20,10 @@ internal enum KeyGroups
     /// <summary>Sessions, permanent actors and jobs. They change rarely, and each change is notified.</summary>
     Others = 4,
 
-    All = Locks | Claims | Others,
+    /// <summary>The signals of job queues. Each is notified, but only nodes with workers then poll.</summary>
+    Signals = 8,
+
+    All = Locks | Claims | Others | Signals,
 }
 
 /// <summary>Finds the <see cref="KeyGroups"/> of keys.</summary>
@@ -28,6 +31,7 @@ internal static class KeyGrouping
 {
     private static readonly KeyRange Locks = KeyRange.Prefix(WellKnownKeys.Locks);
     private static readonly KeyRange Claims = KeyRange.Prefix(StoreKey.FromText("paxtor/names/t/"));
+    private static readonly KeyRange Signals = KeyRange.Prefix(WellKnownKeys.QueueSignalPrefix);
 
     public static KeyGroups OfKey(StoreKey key)
     {
@@ -35,19 +39,24 @@ internal static class KeyGrouping
             return KeyGroups.Locks;
         if (Claims.Contains(key.Span))
             return KeyGroups.Claims;
+        if (Signals.Contains(key.Span))
+            return KeyGroups.Signals;
         return WellKnownKeys.IsUnwatched(key.Span) ? KeyGroups.None : KeyGroups.Others;
     }
 
     public static KeyGroups OfRange(KeyRange range)
     {
+        // The routines file the deletion of a range or a lease under the first three groups only.
         if (range.IsSingle)
-            return OfKey(range.Start);
+            return Signals.Contains(range.Start.Span) ? KeyGroups.Signals | KeyGroups.Others : OfKey(range.Start);
         // Even a range of locks may hold other keys: those that are too short to be queue entries.
         KeyGroups groups = KeyGroups.Others;
         if (Overlaps(range, Locks))
             groups |= KeyGroups.Locks;
         if (Overlaps(range, Claims))
             groups |= KeyGroups.Claims;
+        if (Overlaps(range, Signals))
+            groups |= KeyGroups.Signals;
         return groups;
     }
 
