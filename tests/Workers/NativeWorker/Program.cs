@@ -1,5 +1,6 @@
 using NativeWorker;
 using Paxtor;
+using Paxtor.JobQueues;
 
 // The program of TrimmingTests, which run it by the JIT, trimmed and native: --role host|client|unlisted --release 1|2,
 // and Paxtor's settings. A host prints READY and runs until its standard input closes. A client prints what it sees.
@@ -28,6 +29,7 @@ else if (role == "host")
     _ = isFirst ? builder.Services.AddProcess<NotedLines>() : builder.Services.AddProcess<Lines>();
     builder.Services.AddClusterSingleton<Starts>("starts");
     builder.Services.AddClusterSingleton<Nightly>("nightly", Schedule.Cron("0 2 * * *", "W. Europe Standard Time"));
+    builder.Services.AddJobQueue<Line, Packer>("packing");
     builder.Services.AddSupervisor(
         "tree",
         new SupervisorSpec { Children = [ChildSpec.Of("sleeper", ProcessSpec.For<Sleeper>(Size.Large, 7))] }
@@ -61,6 +63,8 @@ PaxtorNode node = app.Services.GetRequiredService<PaxtorNode>();
 if (role == "host")
 {
     await Checks.OfHostAsync(node, app.Urls.Single());
+    await app.Services.GetRequiredService<IJobQueue<Line>>().EnqueueAsync(new Line("tea"));
+    Console.WriteLine($"packed {(await Packer.Packed.Task).Item}");
     Console.WriteLine("READY");
     await Console.OpenStandardInput().CopyToAsync(Stream.Null);
 }

@@ -66,6 +66,7 @@ internal sealed class NativeWorker(params string[] command)
                     "cycle CallCycleException",
                     "peek PeekAsync 3 False",
                     "mailbox LimitReachedException",
+                    "packed tea",
                     "READY",
                 }
             )
