@@ -59,11 +59,12 @@ internal sealed class QueueMeasures(QueueSystem system, QueueStore store, QueueP
 
     public async Task LatencyAsync()
     {
-        await queue.TakeWaitsAsync();
-        await queue.EnqueueAsync(new QueueRequest(QueueCommand.Trickle) { Time = AllRounds });
+        Add(QueueRow.Start, await MedianStartAsync(fromWorker: false));
+        // The warm-up has enqueued only in the producer.
+        QueueRequest warmUp = new(QueueCommand.Enqueue) { Time = options.Warm, Callers = 1 };
+        await queue.EnqueueAsync(warmUp with { Rate = SteadyRate }, fromWorker: true);
         await queue.FinishAsync();
-        Latencies waits = await queue.TakeWaitsAsync();
-        Add(QueueRow.Start, waits.At(0.5) / 1e3);
+        Add(QueueRow.StartFromWorker, await MedianStartAsync(fromWorker: true));
     }
 
     public async Task LocksAsync()
@@ -91,6 +92,15 @@ internal sealed class QueueMeasures(QueueSystem system, QueueStore store, QueueP
         Drained whole = await RunHeldAsync(options.Backlog);
         await queue.FinishAsync();
         Add($"backlog of {options.Backlog:N0}, drained to the end, jobs/s", whole.PerSecond);
+    }
+
+    private async Task<double> MedianStartAsync(bool fromWorker)
+    {
+        await queue.TakeWaitsAsync();
+        await queue.EnqueueAsync(new QueueRequest(QueueCommand.Trickle) { Time = AllRounds }, fromWorker);
+        await queue.FinishAsync();
+        Latencies waits = await queue.TakeWaitsAsync();
+        return waits.At(0.5) / 1e3;
     }
 
     /// <summary>Runs equally many jobs from the head of either backlog, and refills it after each round.</summary>

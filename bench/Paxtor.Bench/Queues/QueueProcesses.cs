@@ -30,7 +30,8 @@ internal sealed class QueueProcesses(Func<int, ChildProcess> start) : IAsyncDisp
         await Task.WhenAll(workers.Select(static w => w.ReadAsync()));
     }
 
-    public async Task EnqueueAsync(QueueRequest request) => Enqueued = await AskAsync<long>(producer, request);
+    public async Task EnqueueAsync(QueueRequest request, bool fromWorker = false) =>
+        Enqueued = await AskAsync<long>(fromWorker ? workers[^1] : producer, request with { FirstId = Enqueued });
 
     public Task<JobProgress> HoldAsync() => SumAsync(QueueCommand.Hold);
 

@@ -8,6 +8,7 @@ internal sealed record QueueRow(string What, string System, double[] Rounds)
     public const string Drain = "drain a backlog, jobs/s";
     public const string Flow = "enqueue and run at once, jobs/s";
     public const string Start = "enqueue to start, idle, p50 ms";
+    public const string StartFromWorker = "enqueue in a worker's process to start, idle, p50 ms";
     public const string IdleLock = "lock beside an idle queue, p99 ms";
     public const string BusyLock = "lock beside a busy queue, p99 ms";
     public const string TransactionLock = "lock beside a busy queue and an open transaction, p99 ms";

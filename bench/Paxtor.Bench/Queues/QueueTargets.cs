@@ -33,16 +33,16 @@ internal sealed class QueueTargets(IReadOnlyList<QueueRow> rows)
 
     private IEnumerable<TargetRow?> Latency()
     {
-        QueueRow? best = QueueSystem
-            .All.Where(static s => s.IsPeer)
-            .Select(s => Find(QueueRow.Start, s))
-            .MinBy(static r => r?.Median);
         foreach (QueueSystem ours in QueueSystem.All.Where(static s => !s.IsPeer))
         {
-            yield return AtMost(1, Find(QueueRow.Start, ours), best);
+            yield return AtMost(1, Find(QueueRow.Start, ours), Fastest(QueueRow.Start));
+            yield return AtMost(1, Find(QueueRow.StartFromWorker, ours), Fastest(QueueRow.StartFromWorker));
             yield return AtMost(3, Find(QueueRow.BusyLock, ours), Find(QueueRow.IdleLock, ours));
             yield return AtMost(3, Find(QueueRow.TransactionLock, ours), Find(QueueRow.IdleLock, ours));
         }
+
+        QueueRow? Fastest(string what) =>
+            QueueSystem.All.Where(static s => s.IsPeer).Select(s => Find(what, s)).MinBy(static r => r?.Median);
     }
 
     private IEnumerable<TargetRow?> Backlog(int large)

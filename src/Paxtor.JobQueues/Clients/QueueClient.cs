@@ -8,7 +8,7 @@ namespace Paxtor.JobQueues;
 /// <param name="patience">How long a change waits for an unavailable store.</param>
 internal sealed class QueueClient(QueueStore queue, TimeSpan patience)
 {
-    private readonly QueueWriter writer = new(queue, queue.Keys.Clients, limitPerKey: null) { Patience = patience };
+    private readonly QueueWriter writer = new(queue, queue.Keys.Clients) { Patience = patience };
 
     public QueueStore Queue => queue;
 
@@ -36,6 +36,7 @@ internal sealed class QueueClient(QueueStore queue, TimeSpan patience)
     )
     {
         StoredJob record = job.Record.Id.Length > 0 ? job.Record : job.Record with { Id = NewId() };
+        JobChange? claim = record.Due <= queue.Now && writer.IsIdle ? queue.OfferToWorkers?.Invoke(record.Id) : null;
         writer.Submit(
             new JobChange(record.Id, (old, moment) => JobTransitions.Enqueue(old, record, job.Replaces, moment))
             {
@@ -43,9 +44,11 @@ internal sealed class QueueClient(QueueStore queue, TimeSpan patience)
                 Enqueues = true,
                 BacklogLimit = backlogLimit,
                 Origin = origin,
+                Claim = claim?.Transition,
                 Cancellation = cancellationToken,
                 OnDone = result =>
                 {
+                    claim?.OnDone(result);
                     if (result.IsChanged)
                         QueueTelemetry.Enqueued(queue.Keys.Name);
                     onDone(result);

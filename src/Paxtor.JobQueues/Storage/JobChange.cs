@@ -45,6 +45,9 @@ internal sealed class JobChange(string id, Func<StoredJob?, Moment, StoredJob?> 
     /// <summary>The outbox row that it enqueues.</summary>
     public OutboxOrigin? Origin { get; init; }
 
+    /// <summary>A second transition in the same commit, after the limit of the job's key has been applied.</summary>
+    public Func<StoredJob?, Moment, StoredJob?>? Claim { get; init; }
+
     /// <summary>Withdraws it unless it has been sent.</summary>
     public CancellationToken Cancellation { get; init; }
 

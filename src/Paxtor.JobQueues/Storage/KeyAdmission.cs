@@ -33,13 +33,7 @@ internal sealed class KeyAdmission(string key)
     private IEnumerable<KeyValue> Next => waiting.Take(skipped + Room).TakeLast(Room);
 
     /// <summary>Adds the admissions for all keys of the changed jobs to an edit.</summary>
-    public static async ValueTask RunAsync(
-        QueueStore queue,
-        BatchReads reads,
-        QueueEdit edit,
-        int? limit,
-        long tokenBase
-    )
+    public static async ValueTask RunAsync(QueueStore queue, BatchReads reads, QueueEdit edit, long tokenBase)
     {
         KeyAdmission[] all = Collect(edit);
         if (all.Length == 0)
@@ -47,14 +41,14 @@ internal sealed class KeyAdmission(string key)
 
         // A node far from the store would lose each race for the start of a busy line, and so commit nothing at all.
         // Above a limit of one no order is promised, so after repeated conflicts it admits jobs from further back.
-        int toSkip = limit > 1 ? Math.Clamp(16 * (reads.Retries - 1), 0, MaxSkipped) : 0;
+        int toSkip = queue.LimitPerKey > 1 ? Math.Clamp(16 * (reads.Retries - 1), 0, MaxSkipped) : 0;
 
         // Twice as many, since the changed jobs may themselves be the first in the line.
         await reads.LoadKeysAsync(all.Select(one => (one.Key, toSkip + (2 * one.changedJobs)))).ConfigureAwait(false);
         foreach (KeyAdmission one in all)
         {
             one.skipped = toSkip;
-            one.Open(queue.Keys, reads.Keys[one.Key], edit, limit);
+            one.Open(queue.Keys, reads.Keys[one.Key], edit, queue.LimitPerKey);
         }
 
         await reads.LoadJobsAsync(all.SelectMany(static one => one.Next).Select(QueueKeys.IdOf)).ConfigureAwait(false);

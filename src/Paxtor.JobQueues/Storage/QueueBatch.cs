@@ -22,20 +22,26 @@ internal sealed class QueueBatch(QueueStore queue, Session session, BatchReads r
 
     /// <summary>Reads what the changes need, and applies them in memory.</summary>
     /// <param name="order">The first of a new <see cref="StoredJob.Order"/> for each change.</param>
-    /// <param name="limitPerKey">Null unless the writer is a worker's.</param>
-    public async ValueTask PrepareAsync(long order, int? limitPerKey)
+    public async ValueTask PrepareAsync(long order)
     {
         await LoadAsync().ConfigureAwait(false);
         QueueHead head = queue.Head;
         long headRevision = head.Revision;
-        long now = queue.Now;
+        Moment moment = new(queue.Now, order, head.IsPaused, IsFull: false);
         for (int i = 0; i < changes.Length; i++)
         {
             bool isFull = head.Total.Size + edit.Growth.Size >= changes[i].BacklogLimit;
-            results[i] = Apply(changes[i], new Moment(now, order + i, head.IsPaused, isFull));
+            results[i] = Apply(changes[i], moment with { Order = order + i, IsFull = isFull });
         }
 
-        await KeyAdmission.RunAsync(queue, reads, edit, limitPerKey, session.TokenBase).ConfigureAwait(false);
+        await KeyAdmission.RunAsync(queue, reads, edit, session.TokenBase).ConfigureAwait(false);
+        for (int i = 0; i < changes.Length; i++)
+        {
+            JobChange change = changes[i];
+            if (change.Claim is not null && results[i].IsChanged)
+                edit.Set(change.Id, change.Claim(edit.Find(change.Id), moment));
+        }
+
         signal = edit.WriteJobs();
         if (receipts.Count > 0)
             edit.Conditions.Add(Compare.ModIs(queue.Keys.Relayed, reads.Revisions[queue.Keys.Relayed]));

@@ -30,6 +30,12 @@ internal sealed class QueueStore(string name, NodeServices node, ILogger log)
 
     public QueueHead Head { get; } = new();
 
+    /// <summary>Null on a node without workers.</summary>
+    public int? LimitPerKey { get; set; }
+
+    /// <summary>Offers this node's workers a job, by its id, that the node is about to enqueue.</summary>
+    public Func<string, JobChange?>? OfferToWorkers { get; set; }
+
     /// <summary>Called with the signal and revision of this node's own commits, sooner than a watch would be.</summary>
     public Action<QueueSignal, long>? OnSignal { get; set; }
 

@@ -13,8 +13,7 @@ namespace Paxtor.JobQueues;
 /// </remarks>
 /// <param name="queue">The queue.</param>
 /// <param name="stamps">The prefix of its stamp's key.</param>
-/// <param name="limitPerKey">Null unless it is the workers' writer.</param>
-internal sealed class QueueWriter(QueueStore queue, StoreKey stamps, int? limitPerKey)
+internal sealed class QueueWriter(QueueStore queue, StoreKey stamps)
 {
     private const int Stripes = 64;
 
@@ -46,6 +45,8 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey stamps, int? limitP
 
     /// <summary>How long a change that has no <see cref="JobChange.Session"/> waits for an unavailable store.</summary>
     public TimeSpan Patience { get; init; }
+
+    public bool IsIdle => pending.Count == 0;
 
     /// <summary>A change takes at least two operations: for the record and its index entry.</summary>
     private int MaxChanges => Math.Clamp((queue.Store.Limits.MaxOperations - FixedOperations) / 2, 1, batchLimit);
@@ -178,7 +179,7 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey stamps, int? limitP
         while (true)
         {
             QueueBatch batch = new(queue, session, reads, changes);
-            await batch.PrepareAsync(order, limitPerKey).ConfigureAwait(false);
+            await batch.PrepareAsync(order).ConfigureAwait(false);
             order += changes.Length;
             Transaction transaction = batch.ToTransaction(stripe, Stamp(session));
             int size = Math.Max(transaction.Compares.Length, transaction.Then.Length);
@@ -211,7 +212,7 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey stamps, int? limitP
                 batch.Count,
                 new QuorumUnavailableException(
                     $"The node lost its session while it changed the queue '{queue.Keys.Name}', so the change may or "
-                        + "may not have been made. Retry it; a job that has an id is not enqueued twice."
+                        + "may not have been made. Retry it; a job with an Id and without Replace is enqueued once."
                 )
             );
         }

@@ -36,6 +36,9 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers) : IWat
     /// <summary>The revision of the latest signal that has asked for an inspection.</summary>
     public long InspectionRevision { get; private set; }
 
+    /// <summary>The latest session in which the other nodes know of these workers.</summary>
+    public Session? Registered { get; private set; }
+
     private TimeProvider Time => queue.Loop.Time;
 
     public void Start()
@@ -187,6 +190,7 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers) : IWat
             return;
         }
 
+        Registered = session;
         if (rank == 0 && queue.Head.Total.Completed > 0)
             expiringFrom ??= 0;
         NoticeScheduled(survey.FirstScheduled);

@@ -33,7 +33,7 @@ internal sealed class QueueWorkers
         this.binder = binder;
         free = new Stack<int>(Enumerable.Range(0, options.Workers));
         released = new LoopAutoResetEvent(queue.Loop);
-        Writer = new QueueWriter(queue, queue.Keys.Workers, options.LimitPerKey);
+        Writer = new QueueWriter(queue, queue.Keys.Workers);
         Scanner = new ReadyScanner(queue, options.Workers, Dispatch);
         Upkeep = new QueueUpkeep(queue, this);
     }
@@ -48,7 +48,12 @@ internal sealed class QueueWorkers
 
     private bool IsClaiming => free.Count + running.Count < options.Workers;
 
-    public void Start() => Upkeep.Start();
+    public void Start()
+    {
+        queue.LimitPerKey = options.LimitPerKey;
+        queue.OfferToWorkers = ClaimWithEnqueue;
+        Upkeep.Start();
+    }
 
     /// <summary>Claims no more jobs, and waits until the ends of all attempts are recorded.</summary>
     public async ValueTask StopAsync()
@@ -78,7 +83,7 @@ internal sealed class QueueWorkers
         while (free.Count > 0 && Scanner.TryTake(mayTakeOthers: !IsClaiming, out JobVersion ready))
         {
             if (!held.TryGetValue(ready.Job!.Id, out JobVersion skipped))
-                Claim(session, ready, free.Pop());
+                Writer.Submit(PrepareClaim(session, ready.Job.Id, ready));
             else if (ready.Revision > skipped.Revision)
                 held[ready.Job.Id] = ready;
         }
@@ -112,23 +117,43 @@ internal sealed class QueueWorkers
             ? JobTransitions.End(job!, end, error, options, queue.Loop.Random, moment)
             : job;
 
-    private void Claim(Session session, JobVersion ready, int worker)
+    /// <summary>
+    /// Returns a claim for the commit that enqueues a job, which then needs no second commit and no signal. Returns
+    /// null if that would overtake other jobs, or if this node already runs more than the average.
+    /// </summary>
+    private JobChange? ClaimWithEnqueue(string id)
     {
-        string id = ready.Job!.Id;
+        // The callers' writer does not register the session, without which the attempt would look orphaned.
+        Session? session = Upkeep.Registered;
+        if (session?.IsValid != true || isStopping || held.ContainsKey(id))
+            return null;
+
+        // Nor does it wait for the end of a worker's last job, which has the same entry in the index.
+        bool hasFreeWorker = free.Count > 0 && Writer.IsIdle;
+        bool isFair = Scanner.IsIdle && running.Count * Scanner.Share.Nodes <= queue.Head.Total.Running;
+        return hasFreeWorker && isFair ? PrepareClaim(session, id, null) : null;
+    }
+
+    private JobChange PrepareClaim(Session session, string id, JobVersion? ready)
+    {
+        int worker = free.Pop();
+        long lease = session.Lease.Value;
         string node = queue.Node.Sessions.Record.Node;
         held.Add(id, default);
-        Writer.Submit(
-            new JobChange(id, (job, moment) => JobTransitions.Claim(job, session.Lease.Value, worker, node, moment))
-            {
-                Expected = ready,
-                Session = session,
-                OnDone = OnClaimed,
-            }
-        );
+        return new JobChange(id, Claim)
+        {
+            Expected = ready,
+            Session = session,
+            OnDone = OnClaimed,
+        };
+
+        // An enqueue is retried in the node's next session.
+        StoredJob? Claim(StoredJob? job, Moment moment) =>
+            session.IsValid ? JobTransitions.Claim(job, lease, worker, node, moment) : job;
 
         void OnClaimed(ChangeResult result)
         {
-            if (!result.IsChanged)
+            if (!result.IsChanged || !JobTransitions.RunsUnder(result.Stored.Job, lease))
             {
                 free.Push(worker);
                 Release(id, result.Stored);

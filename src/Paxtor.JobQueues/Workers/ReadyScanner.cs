@@ -42,6 +42,9 @@ internal sealed class ReadyScanner(QueueStore queue, int workers, Action onFound
     /// <summary>This node's position among those with workers, and their number.</summary>
     public (int Rank, int Nodes) Share { get; set; } = (0, 1);
 
+    /// <summary>Whether it knows of no job that this node should take.</summary>
+    public bool IsIdle => IsPassOver && missedFrom is null;
+
     private long Period => queue.Now / PeriodMilliseconds;
 
     private int PageSize => Math.Min(4 * readAhead * Share.Nodes, MaxPage);
@@ -70,7 +73,7 @@ internal sealed class ReadyScanner(QueueStore queue, int workers, Action onFound
             return;
         }
 
-        if (!IsPassOver || missedFrom is not null)
+        if (!IsIdle)
         {
             Notice(job.At);
             return;

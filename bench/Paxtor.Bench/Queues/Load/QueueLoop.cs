@@ -30,7 +30,7 @@ internal sealed class QueueLoop(IBenchQueue queue)
         request.Command switch
         {
             QueueCommand.Enqueue => await EnqueueAsync(request),
-            QueueCommand.Trickle => await TrickleAsync(request.Time),
+            QueueCommand.Trickle => await TrickleAsync(request),
             QueueCommand.CountUnfinished => await queue.CountUnfinishedAsync(),
             QueueCommand.Hold => JobTally.Hold(),
             QueueCommand.Release => JobTally.Release(),
@@ -44,6 +44,7 @@ internal sealed class QueueLoop(IBenchQueue queue)
     /// <summary>Runs callers that each enqueue one job at a time. Returns the number of all jobs so far.</summary>
     private async Task<long> EnqueueAsync(QueueRequest request)
     {
+        enqueued = request.FirstId;
         long begun = Stopwatch.GetTimestamp();
         Func<BenchJob, Task> enqueue = request.WithKeys ? queue.EnqueueWithKeyAsync : queue.EnqueueAsync;
         await Task.WhenAll(Enumerable.Range(0, request.Callers).Select(caller => Task.Run(() => CallAsync(caller))));
@@ -64,12 +65,13 @@ internal sealed class QueueLoop(IBenchQueue queue)
     }
 
     /// <summary>Enqueues so rarely that each job finds idle workers. Returns the number of all jobs so far.</summary>
-    private async Task<long> TrickleAsync(TimeSpan time)
+    private async Task<long> TrickleAsync(QueueRequest request)
     {
+        enqueued = request.FirstId;
         // Even gaps could stay in step with a polling interval.
         Random gaps = new(1);
         long begun = Stopwatch.GetTimestamp();
-        while (Stopwatch.GetElapsedTime(begun) < time)
+        while (Stopwatch.GetElapsedTime(begun) < request.Time)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(gaps.Next(20, 60)));
             await queue.EnqueueAsync(NextJob());

@@ -9,6 +9,9 @@ internal sealed record QueueRequest(QueueCommand Command)
     /// <summary>The longest time to enqueue or to lock.</summary>
     public TimeSpan Time { get; init; } = TimeSpan.MaxValue;
 
+    /// <summary>The number of jobs that all processes have enqueued so far.</summary>
+    public long FirstId { get; init; }
+
     public int Callers { get; init; }
 
     /// <summary>The jobs per second of all callers together; null for as many as they can.</summary>

@@ -81,6 +81,29 @@ public sealed class JobQueueRaceTests
         Assert.InRange(scene.Audit.Jobs.Count, 30, 103);
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData("key")]
+    public void An_idle_node_claims_its_own_job_in_the_commit_that_enqueues_it(string? key)
+    {
+        Scene scene = new(limit: 1, slowWorkers: 1, fastWorkers: 1);
+        scene.SlowStore.Hold(static request => !request.IsReadOnly);
+        scene.Enqueue(scene.Slow, new() { Id = "job", Key = key }, Long);
+        Assert.Equal(scene.Slow.Node.Name, scene.Audit.Jobs["job"].Node);
+        Assert.Empty(scene.Slow.Handling);
+        scene.Release();
+        Assert.Equal(["job"], scene.Slow.Handling);
+    }
+
+    [Fact]
+    public void A_node_does_not_keep_all_its_own_jobs_while_another_is_idle()
+    {
+        Scene scene = new(limit: 1, slowWorkers: 10, fastWorkers: 10);
+        for (int i = 0; i < 10; i++)
+            scene.Enqueue(scene.Slow, new(), Long);
+        Assert.InRange(scene.Fast.Handling.Count, 2, 5);
+    }
+
     /// <summary>Two nodes under the checks of the random runs. Each step runs until they have reacted.</summary>
     private sealed class Scene
     {

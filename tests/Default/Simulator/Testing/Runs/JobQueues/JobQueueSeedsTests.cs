@@ -19,6 +19,7 @@ public sealed class JobQueueSeedsTests
         "claims at the limit of 1",
         "claims at the limit of 3",
         "claims before a later job of the key",
+        "claims with the enqueue",
         "conflicts",
         "duplicates",
         "floods overtaken",

@@ -108,6 +108,8 @@ internal sealed class QueueAudit(RunState run, RequestLedger requests, int limit
             CheckEnd(attempt!, before!, after);
         if (token is not null && token != attempt?.Token)
             CheckClaim(after!, token.Value);
+        if (token is not null && before is null)
+            run.Counts.Add("claims with the enqueue");
         requests.CheckChange(id, before, after, hasEnded && attempt!.HasSucceeded && !attempt.IsOrphan);
         if (after?.Stage == JobStage.Failed)
             CheckFailure(after);
