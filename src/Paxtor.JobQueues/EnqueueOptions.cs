@@ -20,8 +20,10 @@ public sealed record EnqueueOptions
 
     /// <summary>Whether the job replaces one with the same <see cref="Id"/>, which is required.</summary>
     /// <remarks>
-    /// A running attempt ends first, and is neither cancelled nor retried. If a recurring job's schedule and key are
-    /// unchanged, only its arguments are replaced, so registering it at each start neither postpones nor skips a run.
+    /// <para>A running attempt ends first, and is neither cancelled nor retried. If a crash or shutdown interrupts it,
+    /// a recurring replacement runs once in its place.</para>
+    /// <para>If a recurring job's schedule and key are unchanged, only its arguments are replaced, so registering it at
+    /// each start neither postpones nor skips a run.</para>
     /// </remarks>
     public bool Replace { get; init; }
 }

@@ -20,7 +20,7 @@ public interface IJobQueue<in TJob>
     /// <exception cref="AccessDeniedException">The node's credential does not cover the queue's name.</exception>
     /// <exception cref="QuorumUnavailableException">
     /// The store was unavailable for about a session's TTL. The job may have been enqueued; with an
-    /// <see cref="EnqueueOptions.Id"/>, it is safe to send it again.
+    /// <see cref="EnqueueOptions.Id"/> and without <see cref="EnqueueOptions.Replace"/>, it is safe to send it again.
     /// </exception>
     Task<EnqueueResult> EnqueueAsync(
         TJob job,

@@ -28,6 +28,7 @@ public sealed record JobQueueInfo
     public long Failed { get; init; }
 
     /// <summary>The longest time that a job has been ready, blocked, or scheduled but overdue.</summary>
+    /// <seealso cref="QueuedJob.Since"/>
     public TimeSpan OldestAge { get; init; }
 
     /// <summary>The size that counts against <see cref="JobQueueOptions.MaxBacklogBytes"/>.</summary>

@@ -35,6 +35,7 @@ public sealed class JobQueueOptions
     public TimeSpan BackOff { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>The longest delay before a retry, up to 45 days. The default is 1 hour.</summary>
+    /// <remarks>A recurring job is retried by its next due time at the latest.</remarks>
     public TimeSpan MaxBackOff { get; set; } = TimeSpan.FromHours(1);
 
     /// <summary>The time limit for each attempt, up to 45 days. The default is null, for no limit.</summary>

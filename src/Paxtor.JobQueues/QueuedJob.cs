@@ -51,6 +51,7 @@ public sealed record QueuedJob
     public DateTimeOffset? NextAttemptAt { get; init; }
 
     /// <summary>The time at which a blocked, ready, running or failed job entered that state; otherwise null.</summary>
+    /// <remarks>A job that a crash or shutdown has interrupted counts as ready since it was due.</remarks>
     public DateTimeOffset? Since { get; init; }
 
     /// <summary>The number of attempts at the current run, including a running one.</summary>

@@ -22,7 +22,11 @@ internal sealed class QueueOperator(PaxtorNode node, JobQueueInfo queue, string 
 
     /// <summary>Returns the number of jobs that were retried.</summary>
     public Task<int> RetryFailedAsync(CancellationToken stop) =>
-        AuditAsync("request a retry of the failed jobs in", () => ChangeFailedAsync(JobTransitions.Retry, stop), stop);
+        AuditAsync(
+            "request a retry of the failed jobs in",
+            () => ChangeFailedAsync(JobTransitions.RetryUnlessCancelled, stop),
+            stop
+        );
 
     /// <summary>Returns the number of jobs that were deleted.</summary>
     public Task<int> DeleteFailedAsync(CancellationToken stop) =>

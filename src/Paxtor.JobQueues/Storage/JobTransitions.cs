@@ -98,7 +98,7 @@ internal static class JobTransitions
     )
     {
         if (running.Successor is not null)
-            return Begin(running.Successor, moment);
+            return Begin(SuccessorOf(running, end), moment);
         if (running.Stop == JobStop.Delete)
             return null;
 
@@ -118,10 +118,11 @@ internal static class JobTransitions
         // One lost node says nothing about the job. From the second on, the job may be what crashes them.
         if (end == AttemptEnd.Lost && !running.WasLost)
             return Restart(job);
+        long afterBackOff = moment.Now + (long)retries.Delay(job.Attempts, jitter).TotalMilliseconds;
         return job with
         {
             Stage = JobStage.Scheduled,
-            At = moment.Now + (long)retries.Delay(job.Attempts, jitter).TotalMilliseconds,
+            At = Math.Min(afterBackOff, NextRegularDue(job, moment) ?? afterBackOff),
             // Only a limit of one promises an order, for which the key's other jobs must wait.
             IsAdmitted = job.IsAdmitted && options.LimitPerKey == 1,
         };
@@ -137,6 +138,10 @@ internal static class JobTransitions
         return MakeDue(job with { Attempts = attempts }, moment);
     }
 
+    /// <summary>For a retry of all failed jobs, which must not run one that was withdrawn on purpose.</summary>
+    public static StoredJob? RetryUnlessCancelled(StoredJob job, Moment moment) =>
+        job.Error == CancelledError ? job : Retry(job, moment);
+
     public static StoredJob? Cancel(StoredJob? job, Moment moment)
     {
         if (job is null || job.Stage is JobStage.Failed or JobStage.Completed || job.Stop == JobStop.Delete)
@@ -146,7 +151,7 @@ internal static class JobTransitions
             {
                 Stop = JobStop.Cancel,
             }
-            : GiveUp(job with { Error = CancelledError, Due = LatestDue(job, moment) }, moment);
+            : GiveUp(job with { Error = CancelledError }, moment);
     }
 
     public static StoredJob? Delete(StoredJob? job) =>
@@ -158,6 +163,30 @@ internal static class JobTransitions
         if (job.Recurrence is null || job.Attempts > 0 || job.NextDue != 0)
             return job.Due;
         return StoredTime.Write(job.Recurrence.Latest(StoredTime.Read(job.Due), StoredTime.Read(moment.Now)));
+    }
+
+    /// <summary>Returns the first due time after both a recurring job's current run and the present.</summary>
+    private static long? NextRegularDue(StoredJob job, Moment moment)
+    {
+        if (job.NextDue > moment.Now)
+            return job.NextDue;
+        DateTimeOffset regular = StoredTime.ReadOrNull(job.NextDue) ?? StoredTime.Read(job.Due);
+        DateTimeOffset? next = job.Recurrence?.Next(job.Recurrence.Latest(regular, StoredTime.Read(moment.Now)));
+        return next is null ? null : StoredTime.Write(next);
+    }
+
+    /// <summary>A deployment that changes a schedule also interrupts its run, which the new job then repeats.</summary>
+    private static StoredJob SuccessorOf(StoredJob running, AttemptEnd end)
+    {
+        StoredJob next = running.Successor!;
+        bool isInterrupted = running.Stop == JobStop.None && end is AttemptEnd.ShutDown or AttemptEnd.Lost;
+        return isInterrupted && next.Recurrence is not null
+            ? next with
+            {
+                Due = running.Due,
+                NextDue = next.Due,
+            }
+            : next;
     }
 
     private static bool IsExpired(StoredJob job, Moment moment) =>
@@ -203,8 +232,12 @@ internal static class JobTransitions
         return job with { Stage = JobStage.Completed, At = expiry, IsAdmitted = false, Arguments = [] };
     }
 
-    private static StoredJob GiveUp(StoredJob job, Moment moment) =>
-        job.Recurrence is null ? Fail(job, moment) : Recur(job, job.Recurrence, moment);
+    private static StoredJob GiveUp(StoredJob job, Moment moment)
+    {
+        if (job.Recurrence is null)
+            return Fail(job, moment);
+        return Recur(job with { NextDue = NextRegularDue(job, moment) ?? 0 }, job.Recurrence, moment);
+    }
 
     private static StoredJob Fail(StoredJob job, Moment moment) =>
         job with

@@ -145,6 +145,7 @@ groups:
       # Each node with workers reports the whole queue. If there is none, this alert is silent.
       - alert: PaxtorQueueLate
         expr: max by (namespace, paxtor_queue_name) (paxtor_queue_oldest_age_seconds) > 3600
+        for: 5m
         labels: { severity: warning }
         annotations:
           summary: A due job of queue {{ $labels.paxtor_queue_name }} has waited for more than an hour.

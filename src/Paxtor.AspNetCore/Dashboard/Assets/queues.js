@@ -176,7 +176,7 @@ const remove = (queue, { id, label }) => ({
 /** @type {QueueAction} */
 const retryFailed = (queue) => ({
   action: 'retry-failed-jobs', body: { queue }, question: `Retry all failed jobs of ${queue}?`,
-  text: 'This includes the cancelled ones. Each gets all its retries again.',
+  text: 'Each gets all its retries again. Cancelled jobs are skipped.',
   done: `Requeued the failed jobs of ${queue}.`,
 });
 

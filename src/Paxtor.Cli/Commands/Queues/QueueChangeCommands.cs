@@ -23,7 +23,7 @@ internal static class QueueChangeCommands
     private const string RetryDescription = """
         Makes a failed or scheduled job due now.
 
-        A failed job gets all its retries again. --all-failed includes the jobs that were cancelled.
+        A failed job gets all its retries again. --all-failed skips the jobs that were cancelled.
         """;
 
     private const string CancelDescription = """
@@ -64,7 +64,8 @@ internal static class QueueChangeCommands
             if (call.Get(allFailed))
             {
                 int count = await Operator(call, queue).RetryFailedAsync(call.Stop).ConfigureAwait(false);
-                Output.Line($"Requeued {FailedJobs(count)}.{Obstacle(queue)}");
+                string skipped = count < queue.Failed ? " Cancelled jobs are retried only by id." : "";
+                Output.Line($"Requeued {FailedJobs(count)}.{skipped}{Obstacle(queue)}");
                 return;
             }
 

@@ -343,7 +343,7 @@ internal sealed class StoreShares(StoreStateMachine machine, long storeBytesMax)
 
     /// <summary>
     /// The maximum size of the store for a request that enqueues a job. It is lower than that for states, so a backlog
-    /// stops no save. Up to this size, all requests are accepted. Above it, check <see cref="LimitOf"/>.
+    /// leaves them room. Up to this size, all requests are accepted. Above it, check <see cref="LimitOf"/>.
     /// </summary>
     public long NewJobs => storeBytesMax / 8 * 3;
 

@@ -67,7 +67,8 @@ public sealed class QueuesCommandTests
         IJobQueue<int> mail = single.Node.GetJobQueue<int>("mail");
         await mail.EnqueueAsync(0, new() { Schedule = Schedule.In(TimeSpan.FromDays(1)) });
         EnqueueResult[] jobs = await Task.WhenAll(Enumerable.Range(0, 250).Select(i => mail.EnqueueAsync(i)));
-        await Task.WhenAll(jobs.Select(job => queues.CancelAsync("mail", job.Id)));
+        await queues.CancelAsync("mail", jobs[^1].Id);
+        await Task.WhenAll(jobs[..^1].Select(job => FailAsync(single.Node, job.Id)));
 
         string json = await single.ExpectAsync(
             0,
@@ -76,7 +77,7 @@ public sealed class QueuesCommandTests
         );
         Assert.Equal(120, JsonDocument.Parse(json).RootElement.GetArrayLength());
         await single.ExpectAsync(64, "paxtor queues delete mail --all-failed </dev/null", "Use --yes");
-        await single.ExpectAsync(0, "paxtor queues retry mail --all-failed >&2", "Requeued 250 failed jobs.");
+        await single.ExpectAsync(0, "paxtor queues retry mail --all-failed >&2", "Requeued 249 failed jobs. Cancelled");
         await Task.WhenAll(jobs.Skip(10).Select(job => queues.CancelAsync("mail", job.Id)));
         await single.ExpectAsync(0, "paxtor queues delete mail --all-failed -y >&2", "Deleted 240 failed jobs.");
         JobQueueInfo left = Assert.Single(await queues.ListAsync());
@@ -99,4 +100,18 @@ public sealed class QueuesCommandTests
     }
 
     private sealed record Mail(string To);
+
+    private static Task<bool> FailAsync(PaxtorNode node, string id) =>
+        NodeQueues
+            .Of(node)
+            .ChangeAsync(
+                "mail",
+                client =>
+                    client.ChangeAsync(
+                        id,
+                        static (job, _) => job! with { Stage = JobStage.Failed, Error = "broken" },
+                        default
+                    ),
+                default
+            );
 }

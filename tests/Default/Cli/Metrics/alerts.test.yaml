@@ -399,17 +399,17 @@ tests:
     interval: 1m
     input_series:
       - series: paxtor_queue_oldest_age_seconds{instance="a", paxtor_queue_name="q"}
-        values: 3590 3650 0x10
+        values: 3590 3650+60x5 0x10
       - series: paxtor_queue_oldest_age_seconds{instance="b", paxtor_queue_name="q"}
-        values: 3590 3650 0x10
+        values: 3590 3650+60x5 0x10
       - series: paxtor_queue_retries_exhausted_total{instance="a", paxtor_queue_name="q"}
         values: 0x7 1x15
     promql_expr_test:
       - expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})
-        eval_time: 0m
+        eval_time: 5m
         exp_samples: []
       - expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})
-        eval_time: 1m
+        eval_time: 6m
         exp_samples:
           - { value: 1, labels: '{alertname="PaxtorQueueLate", paxtor_queue_name="q"}' }
       - expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})

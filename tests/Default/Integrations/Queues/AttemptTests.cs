@@ -60,6 +60,49 @@ public sealed class AttemptTests : QueueCluster
         Assert.Equal(regular + (10 * Hour), (await JobAsync("a")).NextAttemptAt);
     }
 
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(5, false)]
+    [InlineData(5, true)]
+    public async Task OverdueRunThatFailsOrIsCancelled_IsFollowedAtTheNextDueTime(int retries, bool isCancelled)
+    {
+        await StartAsync(configure: o => (o.MaxRetries, o.BackOff) = (retries, 8 * Hour));
+        await AddAsync("a", schedule: Schedule.Cron("0 1-23/2 * * *"));
+        await Cluster.AdvanceAsync(Hour);
+        Run run = await NextAsync();
+        await Cluster.AdvanceAsync(5 * Hour);
+        await Queues.PauseAsync(Name);
+        if (isCancelled)
+            await Queues.CancelAsync(Name, "a");
+        run.Throw("broken");
+        await Wait.UntilAsync(async () => (await InfoAsync()).Running == 0);
+        Assert.Equal(Noon + (7 * Hour), (await JobAsync("a")).NextAttemptAt);
+    }
+
+    [Fact]
+    public async Task InterruptedRun_IsRepeatedUnderANewSchedule()
+    {
+        await StartAsync("old");
+        await AddAsync("a", schedule: Schedule.Cron("0 13 * * *"));
+        await Cluster.AdvanceAsync(Hour);
+        Run interrupted = await NextAsync();
+        await AddAsync(
+            "new",
+            options: new()
+            {
+                Id = "a",
+                Replace = true,
+                Schedule = Schedule.Cron("0 20 * * *"),
+            }
+        );
+        await StartAsync("new");
+        Cluster.Kill("old");
+        Run repeated = await NextAsync("new");
+        Assert.Equal(interrupted.Attempt.Due, repeated.Attempt.Due);
+        repeated.Return();
+        Assert.Equal(Noon + (8 * Hour), (await UntilAsync("a", QueuedJobState.Scheduled)).NextAttemptAt);
+    }
+
     [Fact]
     public async Task ErrorOfAReplacedJob_IsLogged()
     {
@@ -176,14 +219,16 @@ public sealed class AttemptTests : QueueCluster
     [Fact]
     public async Task LimitPerKey_HoldsAcrossNodes_AndBlockedJobsOccupyNoWorker()
     {
-        await Task.WhenAll(Enumerable.Range(0, 500).Select(i => AddAsync($"{i}", "large")));
+        int jobs = TestOptions.Scale(500, 100_000);
+        foreach (int[] part in Enumerable.Range(0, jobs).Chunk(500))
+            await Task.WhenAll(part.Select(i => AddAsync($"{i}", "large")));
         await StartAsync("a", static o => (o.Workers, o.LimitPerKey) = (2, 3));
         await StartAsync("b", static o => (o.Workers, o.LimitPerKey) = (2, 3));
         Run[] runs = [await NextAsync(), await NextAsync(), await NextAsync()];
         Assert.Equal(["0", "1", "2"], runs.Select(static r => r.Text).Order());
         await AddAsync("other", "small");
         await NextAsync("other");
-        Assert.Equal(497, (await InfoAsync()).Blocked);
+        Assert.Equal(jobs - 3, (await InfoAsync()).Blocked);
 
         runs[0].Throw("Its retry does not count against the limit.");
         await NextAsync("3");

@@ -80,7 +80,7 @@ public sealed class QueueTests(Site site)
     public async Task Queue_IsPaused_AndAllItsFailedJobsAreRetriedOrDeleted()
     {
         EnqueueResult[] jobs = await Task.WhenAll(Enumerable.Range(0, 60).Select(_ => EnqueueAsync("idle", "")));
-        await Task.WhenAll(jobs.Select(job => Queues.CancelAsync("idle", job.Id)));
+        await Task.WhenAll(jobs.Select(job => FailAsync(job.Id)));
         await site.VisitAsync(
             "queues",
             async page =>
@@ -90,7 +90,7 @@ public sealed class QueueTests(Site site)
                 await Assertions.Expect(page.GetByRole(AriaRole.Navigation)).ToContainTextAsync("60 failed");
                 await AccessibilityTests.CheckAsync(page);
                 await Row(page, "idle").GetByRole(AriaRole.Link).First.ClickAsync();
-                await Assertions.Expect(Row(page, "cancelled")).ToHaveCountAsync(50);
+                await Assertions.Expect(Row(page, "broken")).ToHaveCountAsync(50);
                 await Assertions.Expect(main).ToContainTextAsync("The first 50.");
                 await ActionTests.DoAsync(page, "Pause", within: main);
                 await ActionTests.DoAsync(page, "Retry all failed", within: main);
@@ -110,6 +110,20 @@ public sealed class QueueTests(Site site)
 
     private Task<EnqueueResult> EnqueueAsync(string queue, string job, EnqueueOptions? options = null) =>
         site.Shop.Web.GetJobQueue<string>(queue).EnqueueAsync(job, options);
+
+    private Task<bool> FailAsync(string id) =>
+        NodeQueues
+            .Of(site.Shop.Web)
+            .ChangeAsync(
+                "idle",
+                client =>
+                    client.ChangeAsync(
+                        id,
+                        static (job, _) => job! with { Stage = JobStage.Failed, Error = "broken" },
+                        default
+                    ),
+                default
+            );
 
     /// <summary>Fails, or runs until it is cancelled.</summary>
     internal sealed class Mailer : IJobHandler<string>
