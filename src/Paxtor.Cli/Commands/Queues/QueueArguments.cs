@@ -9,7 +9,7 @@ internal static class QueueArguments
     public static Argument<string> Id(ArgumentArity arity) =>
         new("id")
         {
-            Description = "The id of the job, as 'paxtor queues jobs' lists it.",
+            Description = "The id of the job, as 'paxtor queues jobs' lists it. Put -- before one that starts with @.",
             HelpName = "ID",
             Arity = arity,
         };
