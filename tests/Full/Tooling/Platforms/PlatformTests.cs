@@ -56,6 +56,26 @@ public abstract class PlatformTests(Platform platform) : IDisposable
     }
 
     [Fact]
+    public async Task ReadmeQueue_WritesItsExport()
+    {
+        int port = OwnPorts.Take();
+        await using ChildProcess web = StartWeb("Queue", port, ["--environment=Development"]);
+        await UntilSaidAsync(web, Listening);
+
+        using HttpClient client = new(new SocketsHttpHandler { UseProxy = false });
+        using HttpResponseMessage response = await client.PostAsync(
+            new Uri($"http://127.0.0.1:{port}/exports/acme"),
+            null,
+            TestContext.Current.CancellationToken
+        );
+        response.EnsureSuccessStatusCode();
+
+        await Wait.UntilAsync(() =>
+            Directory.GetFiles(Here.Path, "export-*.csv").Any(static f => File.ReadAllText(f) == "acme")
+        );
+    }
+
+    [Fact]
     public async Task FencedFile_IsReplaced_ExceptWithAStaleToken()
     {
         await File.WriteAllTextAsync(Here["shared"], "old", TestContext.Current.CancellationToken);

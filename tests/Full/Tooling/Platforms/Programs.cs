@@ -17,6 +17,7 @@ internal static class Programs
         ["Lock"] = "AcquireAsync",
         ["Job"] = "AddClusterSingleton",
         ["Cart"] = "AddProcess",
+        ["Queue"] = "AddJobQueue",
     };
 
     /// <summary>The folder of the command as it was built for this machine, with all of Paxtor's assemblies.</summary>
