@@ -31,10 +31,10 @@ public sealed partial class CountersTests
             int killed = counted[0].By.Node["counters".Length] - '1';
             await nodes[killed].KillAsync();
             Counted after = await CountAsync(nodes[(killed + 1) % 3], "apples");
-            Assert.Equal(4, after.Value);
+            Assert.InRange(after.Value, 4, 4 + after.Timeouts);
             Assert.NotEqual(counted[0].By.Node, after.By.Node);
             Assert.True(after.Token > counted[0].Token, $"{after} after {counted[0]}");
-            Assert.Equal(5, (await CountAsync(nodes[(killed + 2) % 3], "apples")).Value);
+            Assert.Equal(after.Value + 1, (await CountAsync(nodes[(killed + 2) % 3], "apples")).Value);
             Assert.Equal(1, (await CountAsync(nodes[(killed + 2) % 3], "pears")).Value);
 
             // In order, unless a reader of the input is left that keeps it from ending.
@@ -50,7 +50,8 @@ public sealed partial class CountersTests
     private static async Task<Counted> CountAsync(ChildProcess node, string key)
     {
         // What was on its way to a process that was killed may have been counted. Here it was not: that process was
-        // dead before.
+        // dead before. But a call that times out during the failover may have reached the successor.
+        int timeouts = 0;
         Match match = await Wait.ForAsync(
             async () =>
             {
@@ -59,6 +60,8 @@ public sealed partial class CountersTests
                 string answer = await node.LineAsync(line =>
                     Told().IsMatch(line) || line.Contains("outcome unknown", StringComparison.Ordinal)
                 );
+                if (answer.Contains("received no reply", StringComparison.Ordinal))
+                    timeouts++;
                 return Told().Match(answer);
             },
             static counted => counted.Success
@@ -67,11 +70,12 @@ public sealed partial class CountersTests
         return new Counted(
             long.Parse(match.Groups[2].Value, CultureInfo.InvariantCulture),
             Pid.Parse(match.Groups[3].Value, null),
-            long.Parse(match.Groups[4].Value, CultureInfo.InvariantCulture)
+            long.Parse(match.Groups[4].Value, CultureInfo.InvariantCulture),
+            timeouts
         );
     }
 
-    private sealed record Counted(long Value, Pid By, long Token);
+    private sealed record Counted(long Value, Pid By, long Token, int Timeouts);
 
     [GeneratedRegex(@"^(\w+) = (\d+), by (<.+>) with token (\d+)$")]
     private static partial Regex Told();
