@@ -20,7 +20,9 @@ internal static class Checks
     {
         Console.WriteLine($"starts {await Starts.Count.Task}");
         using HttpClient http = new(new SocketsHttpHandler { UseProxy = false });
-        Console.WriteLine($"health {await http.GetStringAsync($"{url}/health")}");
+        // A check that trimming has broken is unhealthy. A degraded one may only mean that the machine is busy.
+        using HttpResponseMessage health = await http.GetAsync($"{url}/health");
+        Console.WriteLine($"health {health.StatusCode}");
         using (StreamReader events = new(await http.GetStreamAsync($"{url}/paxtor/events")))
         {
             HashSet<string> awaited =

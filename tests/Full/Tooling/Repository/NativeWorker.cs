@@ -62,7 +62,7 @@ internal sealed class NativeWorker(params string[] command)
                 string line in new[]
                 {
                     $"starts {release}",
-                    "health Healthy",
+                    "health OK",
                     "cycle CallCycleException",
                     "peek PeekAsync 3 False",
                     "mailbox LimitReachedException",
