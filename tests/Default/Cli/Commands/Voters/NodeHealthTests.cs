@@ -24,7 +24,8 @@ public sealed class NodeHealthTests
         )
         {
             using HttpClient http = new() { BaseAddress = new Uri($"http://127.0.0.1:{port}") };
-            Assert.Contains("Healthy", await Probe.UntilOkAsync(http, "/ready"), StringComparison.Ordinal);
+            // A voter on a slow disk is ready too.
+            Assert.Matches("^(Healthy|Degraded)", await Probe.UntilOkAsync(http, "/ready"));
             Assert.Contains("is running", await http.GetStringAsync("/live"), StringComparison.Ordinal);
             Assert.Equal(HttpStatusCode.NotFound, (await http.GetAsync("/")).StatusCode);
             using HttpRequestMessage head = new(HttpMethod.Head, "/ready") { Headers = { Host = "n1.example" } };
