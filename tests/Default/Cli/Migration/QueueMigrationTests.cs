@@ -59,6 +59,39 @@ public sealed class QueueMigrationTests : IDisposable
         }
     }
 
+    /// <summary>A command that knows no queues copies the jobs without their indexes.</summary>
+    [Fact]
+    [Trait("Run", "Long")]
+    public async Task BackupOfAnOlderCommand_IsRepaired_ByAnExportAndImport()
+    {
+        string old = Path.Combine(await OldRelease.BuildAsync("3de42c50"), "Paxtor.Cli");
+        await using LocalQuorum home = await LocalQuorum.StartAsync(DurabilityMode.Disk);
+        using (IHost host = await StartAsync<Troubled>(options => options.Quorum.Add(home.Address)))
+        {
+            PaxtorNode node = host.Services.GetRequiredService<PaxtorNode>();
+            await FillAsync(node);
+            Assert.Equal(0, (await ChildProcess.RunAsync(old, "backup", folder["old"], "--quorum", home.Address)).Code);
+            await node.KillAsync();
+        }
+
+        string listen = $"127.0.0.1:{OwnPorts.Take()}";
+        string voter = $"restored@{listen}";
+        await RunAsync("restore", folder["old"], "--quorum", voter, "--to", folder["restored"]);
+        PaxtorOptions single = new()
+        {
+            Name = "restored@127.0.0.1",
+            Listen = listen,
+            Quorum = { PaxtorOptions.SingleQuorum },
+            DataDirectory = Directory.GetDirectories(folder["restored"]).Single(),
+        };
+        await using PaxtorNode restored = await PaxtorNode.StartAsync(single.Patient());
+        await Wait.UntilAsync(() => restored.Status.HasQuorum);
+        await RunAsync("migrate", "export", folder["moved"], "--quorum", voter);
+        await using LocalQuorum away = await LocalQuorum.StartAsync(DurabilityMode.Disk);
+        await RunAsync("migrate", "import", folder["moved"], "--quorum", away.Address);
+        await CheckAsync(options => options.Quorum.Add(away.Address));
+    }
+
     private static async Task FillAsync(PaxtorNode node)
     {
         IJobQueue<string> queue = node.GetJobQueue<string>(Queue);

@@ -15,9 +15,6 @@ public sealed class UpgradeTests
     private const double TimeToLive = 60;
     private const int SomeIncrements = 20;
 
-    /// <summary>The build takes a minute alone, and much longer beside the other tests.</summary>
-    private static readonly TimeSpan BuildLimit = TimeSpan.FromMinutes(30);
-
     /// <summary>The first release has no member lists, so no voter can go back to it.</summary>
     public static MatrixTheoryData<string, bool> Cases => new(Tree.Releases().Skip(1), [false, true]);
 
@@ -26,7 +23,7 @@ public sealed class UpgradeTests
     public async Task NodesAreReplacedOneByOne_AndBack_NoClientNotices(string release, bool hasSecret)
     {
         using TempFolder folder = new();
-        string built = await BuildAsync(release);
+        string built = await OldRelease.BuildAsync(release);
         string old = Path.Combine(built, "Paxtor.Cli");
         string? secret = hasSecret ? folder["secret"] : null;
         if (secret is not null)
@@ -52,7 +49,7 @@ public sealed class UpgradeTests
     [Fact]
     public async Task OnPostgreSql_OldAndNewNodesHandOver_WithTheRoutinesOfEach()
     {
-        string old = Path.Combine(await BuildAsync(Tree.Releases()[^1]), "Paxtor.Cli");
+        string old = Path.Combine(await OldRelease.BuildAsync(Tree.Releases()[^1]), "Paxtor.Cli");
         using PostgreSqlServer server = new();
         await using ChildProcess first = Lock();
         long token = await TokenAsync(first);
@@ -168,20 +165,5 @@ public sealed class UpgradeTests
             }
         );
         return Cluster.IndexOf(voters.First(static v => v.Role == "leader").Name);
-    }
-
-    /// <summary>
-    /// Returns the folder with <c>Paxtor.Cli</c> and <c>LockWorker</c> of a release, which is built from git once. For
-    /// the last release, the variable <c>PAXTOR_OLD_BUILD</c> may name another folder.
-    /// </summary>
-    private static async Task<string> BuildAsync(string release)
-    {
-        string? given = Environment.GetEnvironmentVariable("PAXTOR_OLD_BUILD");
-        if (!string.IsNullOrEmpty(given) && release == Tree.Releases()[^1])
-            return Path.GetFullPath(given);
-        await using ChildProcess build = ChildProcess.Start(Path.Combine(Tree.Root, "tests/build-release.sh"), release);
-        string folder = (await build.Output.ReadToEndAsync().WaitAsync(BuildLimit)).Trim();
-        Assert.True(await build.ExitAsync() == 0, $"The release {release} is not built: {await build.ErrorsAsync()}");
-        return folder;
     }
 }

@@ -118,7 +118,7 @@ public abstract class QueueCluster : IAsyncLifetime
         return await JobAsync(id);
     }
 
-    private sealed class Handler(QueueCluster test, PaxtorNode node) : IJobHandler<Work>, IDisposable
+    protected sealed class Handler(QueueCluster test, PaxtorNode node) : IJobHandler<Work>, IDisposable
     {
         private Run? run;
 

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Paxtor.Testing;
 
 namespace Paxtor.JobQueues.Tests;
 
@@ -21,6 +22,26 @@ public sealed class QueueHostTests : QueueCluster
         slow.Done.SetResult();
         await starting;
         await NextAsync("early");
+    }
+
+    [Fact]
+    public async Task QueueOfANamedCluster_IsStoredAndRunOnlyThere()
+    {
+        await using TestCluster orders = new();
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.AddPaxtor(static options => options.Patient());
+        builder.AddPaxtor("orders", options => orders.Configure(options.Patient(), "a@test"));
+        builder.Services.AddTestCluster(Cluster).AddSingleton<QueueCluster>(this);
+        builder.Services.AddJobQueue<Work, Handler>(Name, cluster: "orders");
+        using IHost host = builder.Build();
+        await host.StartAsync();
+
+        await host.Services.GetRequiredService<IJobQueue<Work>>().EnqueueAsync(new("a"), new() { Id = "a" });
+        (await NextAsync("a")).Return();
+        IJobQueues there = host.Services.GetRequiredKeyedService<IJobQueues>("orders");
+        await Wait.ForAsync(() => there.GetJobAsync(Name, "a"), static job => job?.State == QueuedJobState.Completed);
+        Assert.Empty(await Queues.ListAsync());
+        await host.StopAsync();
     }
 
     [Fact]
