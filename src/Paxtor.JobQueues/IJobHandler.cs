@@ -12,6 +12,6 @@ public interface IJobHandler<in TJob>
     /// or deleted, or the host's shutdown can wait no longer. From then on the attempt cannot complete the job, even if
     /// it returns normally.
     /// </param>
-    /// <remarks>A job runs at least once, so make it idempotent.</remarks>
+    /// <remarks>A job can run more than once, so make it idempotent.</remarks>
     Task RunAsync(TJob job, JobAttempt attempt, CancellationToken cancellationToken);
 }

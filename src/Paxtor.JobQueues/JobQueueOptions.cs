@@ -18,8 +18,8 @@ public sealed class JobQueueOptions
     /// </summary>
     /// <remarks>
     /// With 1, a key's jobs run in the order in which they were enqueued, and wait for each other's retries. A delayed
-    /// job takes its place once a node with workers finds it due. A changed limit applies to a key once one of its jobs
-    /// starts or ends; those that are already ready still run.
+    /// job takes its place once a node with workers finds it due. A changed limit applies to a key at the latest when
+    /// one of its jobs starts or ends; those that are already ready still run.
     /// </remarks>
     public int LimitPerKey { get; set; } = 1;
 

@@ -40,6 +40,7 @@ internal readonly record struct Moment(long Now, long Order, bool IsPaused, bool
 /// </remarks>
 internal static class JobTransitions
 {
+    /// <summary>Part of the stored format: it marks a failed job as cancelled.</summary>
     private const string CancelledError = "The job was cancelled.";
     private const int MaxErrorChars = 2000;
 

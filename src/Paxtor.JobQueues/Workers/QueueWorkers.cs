@@ -119,7 +119,7 @@ internal sealed class QueueWorkers
 
     /// <summary>
     /// Returns a claim for the commit that enqueues a job, which then needs no second commit and no signal. Returns
-    /// null if that would overtake other jobs, or if this node already runs more than the average.
+    /// null if this node has other jobs to claim, or already runs more than the average.
     /// </summary>
     private JobChange? ClaimWithEnqueue(string id)
     {
