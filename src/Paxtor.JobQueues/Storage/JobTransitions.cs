@@ -176,18 +176,14 @@ internal static class JobTransitions
         return next is null ? null : StoredTime.Write(next);
     }
 
-    /// <summary>A deployment that changes a schedule also interrupts its run, which the new job then repeats.</summary>
+    /// <summary>Returns the replacement of a running job. A recurring one first repeats an interrupted run.</summary>
     private static StoredJob SuccessorOf(StoredJob running, AttemptEnd end)
     {
         StoredJob next = running.Successor!;
-        bool isInterrupted = running.Stop == JobStop.None && end is AttemptEnd.ShutDown or AttemptEnd.Lost;
-        return isInterrupted && next.Recurrence is not null
-            ? next with
-            {
-                Due = running.Due,
-                NextDue = next.Due,
-            }
-            : next;
+        bool isInterrupted = end is AttemptEnd.ShutDown or AttemptEnd.Lost;
+        if (isInterrupted && running.Stop == JobStop.None && next.Recurrence is not null)
+            return next with { Due = running.Due, NextDue = next.Due };
+        return next;
     }
 
     private static bool IsExpired(StoredJob job, Moment moment) =>
