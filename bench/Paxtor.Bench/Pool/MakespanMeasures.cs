@@ -23,22 +23,19 @@ internal static class MakespanMeasures
             PoolMeasures.Options(Workers, masterTakesJobs: false),
             log
         );
-        double rate = PoolJobs.Calibrate();
         // Before the measurement, each worker gets the code, and all processes compile it.
         long started = TimeProvider.System.GetTimestamp();
         do
         {
-            await MapAsync(pool, [.. Enumerable.Repeat(200, 300)], rate);
+            await MapAsync(pool, [.. Enumerable.Repeat(200, 300)]);
         } while (TimeProvider.System.GetElapsedTime(started) < warm);
         foreach (JobSizes sizes in JobSizes.All)
         {
             for (int round = 0; round < rounds; round++)
             {
                 int[] jobs = Draw(sizes, round);
-                // Before each round, as in Erlang, because the speed of a virtual machine drifts.
-                rate = PoolJobs.Calibrate();
                 long begun = TimeProvider.System.GetTimestamp();
-                await MapAsync(pool, jobs, rate);
+                await MapAsync(pool, jobs);
                 yield return new MakespanRow(
                     "Paxtor",
                     sizes.Name,
@@ -79,9 +76,9 @@ internal static class MakespanMeasures
         File.Delete(file);
     }
 
-    private static async Task MapAsync(WorkerPool pool, int[] jobs, double rate)
+    private static async Task MapAsync(WorkerPool pool, int[] jobs)
     {
-        await foreach (JobResult<int, int> result in pool.MapAsync(jobs, size => PoolJobs.Work(size, rate)))
+        await foreach (JobResult<int, int> result in pool.MapAsync(jobs, size => PoolJobs.Work(size)))
             _ = result.Result;
     }
 

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Paxtor.Bench.Processes;
 
 namespace Paxtor.Bench.Pool;
@@ -6,7 +5,8 @@ namespace Paxtor.Bench.Pool;
 /// <summary>The jobs that the pool's members run.</summary>
 public static class PoolJobs
 {
-    private const int Rounds = 100_000;
+    /// <summary>After a longer time between two readings of the clock, the processor was not the job's.</summary>
+    private const int GapMicroseconds = 2;
 
     /// <summary>Does nothing.</summary>
     [PoolJob]
@@ -41,11 +41,25 @@ public static class PoolJobs
     public static byte[] Bytes(int length) => new byte[length];
 
     /// <summary>
-    /// A job of a given size. Runs a loop for as long as this takes on a processor while all processors are busy.
+    /// A job of a given size. Reads the clock until it has had a processor for that long. A fixed number of
+    /// instructions would not do, because the speed of a virtual machine drifts by more than a pool's overhead.
     /// </summary>
-    /// <param name="microseconds">Its size.</param>
-    /// <param name="rate">The rounds of the loop in a microsecond.</param>
-    public static int Work(int microseconds, double rate) => Spin((long)(microseconds * rate));
+    public static int Work(int microseconds)
+    {
+        TimeProvider time = TimeProvider.System;
+        long microsecond = time.TimestampFrequency / 1_000_000;
+        long left = microseconds * microsecond;
+        long last = time.GetTimestamp();
+        while (left > 0)
+        {
+            long now = time.GetTimestamp();
+            if (now - last < GapMicroseconds * microsecond)
+                left -= now - last;
+            last = now;
+        }
+
+        return microseconds;
+    }
 
     /// <summary>Measures from this member.</summary>
     /// <param name="what">A name from <see cref="PoolMeasures"/>.</param>
@@ -64,56 +78,6 @@ public static class PoolJobs
             row.BytesEach ?? 0,
             row.SlowestShare
         );
-    }
-
-    /// <summary>
-    /// Returns the rounds of the loop in a microsecond, on a processor while all processors are busy. Two that share a
-    /// core are slower together than alone.
-    /// </summary>
-    public static double Calibrate()
-    {
-        Spin(20_000_000);
-        double[] rates = new double[Environment.ProcessorCount];
-        using Barrier together = new(rates.Length);
-        Thread[] threads =
-        [
-            .. Enumerable
-                .Range(0, rates.Length)
-                .Select(i => new Thread(() =>
-                {
-                    for (int round = 0; round < 10; round++)
-                    {
-                        together.SignalAndWait();
-                        long begun = TimeProvider.System.GetTimestamp();
-                        Spin(20_000_000);
-                        rates[i] = Math.Max(
-                            rates[i],
-                            20_000_000 / TimeProvider.System.GetElapsedTime(begun).TotalMicroseconds
-                        );
-                    }
-                })),
-        ];
-        foreach (Thread thread in threads)
-            thread.Start();
-        foreach (Thread thread in threads)
-            thread.Join();
-        return rates.Average();
-    }
-
-    // Optimized from the first call. Otherwise the calibration would run other code than the jobs.
-    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
-    private static int Spin(long rounds)
-    {
-        int value = 1;
-        while (rounds > 0)
-        {
-            int turn = (int)Math.Min(rounds, Rounds);
-            for (int i = 0; i < turn; i++)
-                value = (value * 31) + i;
-            rounds -= turn;
-        }
-
-        return value;
     }
 }
 

@@ -3,9 +3,10 @@
 %% "-" stands for none.
 -module(paxtor_pool_peer).
 -export([rates/1, makespan/1]).
--export([noop/0, drive_here/3, work/3, calibrate/1]).
+-export([noop/0, drive_here/3, work/2]).
 
 -define(STRIDE, 16).
+-define(GAP_MICROSECONDS, 2).
 
 rates([Time | Others]) ->
     Ms = list_to_integer(Time),
@@ -19,10 +20,9 @@ makespan([Sizes | Others]) ->
     within(Others, fun(_) ->
         {ok, Text} = file:read_file(Sizes),
         Jobs = [binary_to_integer(L) || L <- binary:split(Text, <<"\n">>, [global, trim_all])],
-        Rate = calibrate_all(300000),
         Self = self(),
         Begun = erlang:monotonic_time(microsecond),
-        [pool:pspawn(?MODULE, work, [Self, Size, Rate]) || Size <- Jobs],
+        [pool:pspawn(?MODULE, work, [Self, Size]) || Size <- Jobs],
         [receive done -> ok end || _ <- Jobs],
         io:format("makespan ~.6f~n", [(erlang:monotonic_time(microsecond) - Begun) / 1.0e6])
     end).
@@ -86,24 +86,17 @@ loop(Op, End, Count, Times) ->
 repeat(_, 0) -> ok;
 repeat(Op, N) -> Op(), repeat(Op, N - 1).
 
-%% Runs a loop for as long as a job of this size takes on a processor while all processors are busy. The rounds in a
-%% microsecond were measured before.
-work(Parent, Size, Rate) -> spin(round(Size * Rate)), Parent ! done.
+%% Reads the clock until it has had a processor for Size microseconds, as PoolJobs.Work does.
+work(Parent, Size) ->
+    spin(ticks(Size), os:perf_counter(), ticks(?GAP_MICROSECONDS)),
+    Parent ! done.
 
-spin(0) -> ok;
-spin(N) -> spin(N - 1).
+ticks(Microseconds) -> erlang:convert_time_unit(Microseconds, microsecond, perf_counter).
 
-calibrate_all(Micros) ->
-    Self = self(),
-    Pids = [spawn_link(fun() -> Self ! {self(), calibrate(Micros)} end) || _ <- lists:seq(1, erlang:system_info(schedulers_online))],
-    Rates = [receive {Pid, Rate} -> Rate end || Pid <- Pids],
-    lists:sum(Rates) / length(Rates).
-
-calibrate(Micros) ->
-    Rounds = 20000000,
-    spin(Rounds),
-    Times = [begin B = erlang:monotonic_time(microsecond), spin(Rounds), erlang:monotonic_time(microsecond) - B end || _ <- lists:seq(1, max(1, Micros div 60000))],
-    Rounds / lists:min(Times).
+spin(Left, _, _) when Left =< 0 -> ok;
+spin(Left, Last, Gap) ->
+    Now = os:perf_counter(),
+    spin(if Now - Last < Gap -> Left - (Now - Last); true -> Left end, Now, Gap).
 
 report(What, Callers, {Results, Nanoseconds}) ->
     Counts = [Count || {Count, _} <- Results],
