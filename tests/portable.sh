@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Builds and runs the tests of portable.txt. They need only the .NET SDK, on Linux, macOS, or Windows with Git Bash.
-# The last line is "N projects passed, N failed".
+# Builds and runs the tests of portable.txt, and the demo. They need only the .NET SDK, on Linux, macOS, or Windows
+# with Git Bash. The last line is "N projects passed, N failed".
 #
 # Unlike test.sh, this must work with the bash 3.2 of macOS, and without GNU tools.
 set -uo pipefail
@@ -23,5 +23,14 @@ for folder in $folders; do
         failed=$((failed + 1))
     fi
 done
+echo "== demo"
+# It also succeeds if it has skipped the pool.
+if demo=$(dotnet run --project ../src/Paxtor.Cli -c Release -p:RestoreLockedMode=true -- demo </dev/null) &&
+    [[ $demo == *"the total is exact"* ]]; then
+    passed=$((passed + 1))
+else
+    failed=$((failed + 1))
+fi
+echo "$demo"
 echo "$passed projects passed, $failed failed"
 [ "$passed" -gt 0 ] && [ "$failed" -eq 0 ]

@@ -34,7 +34,7 @@ internal static class PoolOptionsValidator
             throw Wrong("JobExitTimeout", options.JobExitTimeout, "it must be between zero and 1 day");
         if (!options.Arguments.All(IsText))
             throw Wrong("Arguments", "invalid", "no argument may be null or contain a null character");
-        if (options.WorkingDirectory is not (null or ['/', ..]))
+        if (options.WorkingDirectory is not (null or ['/', ..]) && !Path.IsPathFullyQualified(options.WorkingDirectory))
             throw Wrong("WorkingDirectory", options.WorkingDirectory, "expected an absolute path");
         if (
             options.Environment.FirstOrDefault(static v => !WorkerEnvironment.IsName(v.Key) || !IsText(v.Value)) is

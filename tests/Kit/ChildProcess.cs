@@ -124,7 +124,9 @@ public sealed class ChildProcess : IAsyncDisposable
     /// <summary>SIGKILL, and waits until it is gone.</summary>
     public async Task KillAsync()
     {
-        if (!process.HasExited)
+        if (OperatingSystem.IsWindows())
+            process.Kill();
+        else if (!process.HasExited)
             Signals.TrySend(process.Id, Signals.SIGKILL);
         await process.WaitForExitAsync().WaitAsync(Wait.Limit);
     }

@@ -14,6 +14,10 @@ public static class Fetched
     public static async Task<string> CondaAsync(params string[] packages) =>
         Path.Combine(await FetchAsync(["conda", .. packages]), "bin");
 
+    /// <summary>The folder of a NuGet package, given as <c>name/version</c>.</summary>
+    public static async Task<string> NuGetAsync(string package) =>
+        Path.Combine(await FetchAsync(["nuget", package]), package.ToLowerInvariant());
+
     /// <summary>The program of the newest etcd that Debian has. Its tools are in the same folder.</summary>
     public static async Task<string> NewestEtcdAsync()
     {

@@ -77,6 +77,9 @@ internal sealed class PodNetwork : IAsyncDisposable
             await File.WriteAllTextAsync(Path.Combine(Settings, SpaceOf(other), "hosts"), hosts);
     }
 
+    /// <summary>Runs <c>ip</c> in a pod.</summary>
+    public Task ConfigureAsync(string pod, string command) => IpAsync(["-n", SpaceOf(pod), .. command.Split(' ')]);
+
     public string AddressOf(string pod) => addresses[pod];
 
     /// <summary>Starts a program, which stands beside the tests, in a pod.</summary>
@@ -100,7 +103,7 @@ internal sealed class PodNetwork : IAsyncDisposable
         }
     }
 
-    private string SpaceOf(string pod) => $"{prefix}-{pod}";
+    public string SpaceOf(string pod) => $"{prefix}-{pod}";
 
     private static async Task IpAsync(params string[] arguments)
     {

@@ -32,8 +32,17 @@ public sealed class Sshd : IAsyncDisposable
     /// <summary>What ssh is to be called with.</summary>
     public string[] Arguments => ["-T", "-F", folder["ssh_config"]];
 
-    public static async Task<Sshd> StartAsync()
+    public int Port { get; private init; }
+
+    /// <summary>The private key of those who log in.</summary>
+    public string KeyFile => folder["user_key"];
+
+    /// <param name="settingsOfB">Lines of sshd_config for the second host.</param>
+    /// <param name="hosts">The addresses of the two hosts, in place of the usual ones.</param>
+    /// <param name="space">The network namespace that has them.</param>
+    public static async Task<Sshd> StartAsync(string settingsOfB = "", string[]? hosts = null, string? space = null)
     {
+        hosts ??= [HostA, HostB];
         string program = Installed.Require("sshd");
         TempFolder folder = new();
         Directory.CreateDirectory(folder["home"]);
@@ -48,8 +57,8 @@ public sealed class Sshd : IAsyncDisposable
             folder["sshd_config"],
             $"""
             Port {port}
-            ListenAddress {HostA}
-            ListenAddress {HostB}
+            ListenAddress {hosts[0]}
+            ListenAddress {hosts[1]}
             HostKey {folder["host_key"]}
             AuthorizedKeysFile {folder["authorized_keys"]}
             PidFile none
@@ -60,6 +69,8 @@ public sealed class Sshd : IAsyncDisposable
             MaxStartups 100
             LoginGraceTime 600
             SetEnv HOME={folder["home"]} DOTNET_TC_CallCounting=0 DOTNET_EnableWriteXorExecute=0
+            Match LocalAddress {hosts[1]}
+            {settingsOfB}
 
             """
         );
@@ -79,10 +90,13 @@ public sealed class Sshd : IAsyncDisposable
 
             """
         );
+        string[] command = [program, "-D", "-e", "-f", folder["sshd_config"]];
+        if (space is not null)
+            command = ["ip", "netns", "exec", space, .. command];
         Process process = Process.Start(
-            new ProcessStartInfo(program, ["-D", "-e", "-f", folder["sshd_config"]]) { RedirectStandardError = true }
+            new ProcessStartInfo(command[0], command[1..]) { RedirectStandardError = true }
         )!;
-        Sshd sshd = new(process, folder);
+        Sshd sshd = new(process, folder) { Port = port };
         // It says so for each address.
         StringBuilder said = new();
         for (int listening = 0; listening < 2; )
@@ -99,14 +113,15 @@ public sealed class Sshd : IAsyncDisposable
     }
 
     /// <summary>Kills all ssh clients that use it.</summary>
-    public async Task DisconnectAsync()
+    /// <param name="next">Chooses those whose next argument begins with this.</param>
+    public async Task DisconnectAsync(string next = "")
     {
         string[] clients =
         [
             .. Directory
                 .EnumerateDirectories("/proc")
                 .Where(static d => char.IsAsciiDigit(Path.GetFileName(d)[0]))
-                .Where(d => Read(d).Contains("ssh\0-T\0-F\0" + Arguments[^1], StringComparison.Ordinal))
+                .Where(d => Read(d).Contains($"ssh\0-T\0-F\0{Arguments[^1]}\0{next}", StringComparison.Ordinal))
                 .Select(static d => Path.GetFileName(d)),
         ];
         Assert.NotEmpty(clients);

@@ -42,7 +42,7 @@ internal sealed class PoolDemo(Narrator narrator, string folder)
         }
         catch (PoolException e)
         {
-            // The platform has no pools, as on Windows. A worker that fails to start is in the report instead.
+            // This paxtor is a single file. A worker that fails to start is in the report instead.
             narrator.Plain($"  Skipped. {e.Message}");
             return true;
         }

@@ -36,10 +36,13 @@ internal sealed class ApplicationFiles(CodeManifest manifest, IReadOnlyList<(Cod
         Func<CodeManifest, IReadOnlyList<CodeFile>> choose
     )
     {
-        IMasterCode source = node.GetNamed<IMasterCode>(IMasterCode.Name, node.Master, TimeSpan.FromMinutes(2));
+        IMasterCode source = SourceOf(node);
         CodeManifest all = await source.GetManifestAsync().ConfigureAwait(false);
         return new(all, await cache.BringAsync(all.Hash, choose(all), source.ReadAsync, default).ConfigureAwait(false));
     }
+
+    public static IMasterCode SourceOf(PoolNode node) =>
+        node.GetNamed<IMasterCode>(IMasterCode.Name, node.Master, TimeSpan.FromMinutes(2));
 
     /// <exception cref="PoolException">There is no such file.</exception>
     public string PathOf(string hash) =>
@@ -70,9 +73,11 @@ internal sealed class ApplicationFiles(CodeManifest manifest, IReadOnlyList<(Cod
                 .DistinctBy(static p => Path.GetFileName(p), StringComparer.OrdinalIgnoreCase),
         ];
         List<(CodeFile File, string Path)> found = [];
+        DependencyList listed = DependencyList.OfThisProcess;
         foreach (string path in assemblies)
         {
-            string platform = PlatformIn(Path.GetRelativePath(root, path));
+            string platform = listed.Builds.FirstOrDefault(b => b.Path == path)?.Platform
+                ?? RuntimeIds.In(Path.GetRelativePath(root, path));
             Add(CodeFileKind.Assembly, Path.GetFileName(path), path, platform);
             string symbols = Path.ChangeExtension(path, ".pdb");
             if (File.Exists(symbols))
@@ -86,19 +91,22 @@ internal sealed class ApplicationFiles(CodeManifest manifest, IReadOnlyList<(Cod
                 );
         }
 
+        // A package may have an older version of an assembly that the runtime replaces.
+        workers.UnionWith(trusted.Except(assemblies, StringComparer.Ordinal).Select(static p => Path.GetFileName(p)));
+        foreach (
+            AssemblyBuild build in listed.Builds.Where(b => !workers.Contains(b.Name) && !assemblies.Contains(b.Path))
+        )
+            Add(CodeFileKind.OtherBuild, $"builds/for-{build.Platform}/{build.Name}", build.Path, build.Platform);
         foreach ((string relative, string path) in NativeFiles(root))
-            Add(
-                CodeFileKind.Native,
-                relative,
-                path,
-                PlatformIn(relative) is { Length: > 0 } named ? named : PlatformOfThisProcess
-            );
+            Add(CodeFileKind.Native, relative, path, PlatformOfNative(relative));
         found.Sort(static (a, b) => string.CompareOrdinal(a.File.Path, b.File.Path));
         CodeManifest manifest = new()
         {
             Runtime = Environment.Version,
             Platform = PlatformOfThisProcess,
             Entry = Assembly.GetEntryAssembly()?.GetName().Name ?? "",
+            IsPortable = listed.IsPortable,
+            NeedsProcessor = NeedsProcessor(Assembly.GetEntryAssembly()),
             Files = [.. found.Select(static f => f.File)],
         };
         return new ApplicationFiles(manifest, found);
@@ -153,10 +161,20 @@ internal sealed class ApplicationFiles(CodeManifest manifest, IReadOnlyList<(Cod
         return reader.HasMetadata;
     }
 
-    // runtimes/<platform>/…
-    private static string PlatformIn(string relative)
+    private static string PlatformOfNative(string relative)
     {
-        string[] parts = relative.Split('/', '\\');
-        return parts is ["runtimes", var platform, _, ..] && platform != "any" ? platform : "";
+        if (RuntimeIds.In(relative) is { Length: > 0 } named)
+            return named;
+        // A project may copy its own library for each system into its directory.
+        bool isForLinux = Path.GetExtension(relative).ToLowerInvariant() is not (".dll" or ".dylib");
+        return isForLinux && !OperatingSystem.IsLinux() ? "linux" : PlatformOfThisProcess;
+    }
+
+    /// <summary>A runtime identifier in the build has this effect, and so has <c>PlatformTarget</c>.</summary>
+    private static bool NeedsProcessor(Assembly? entry)
+    {
+        PortableExecutableKinds kinds = default;
+        entry?.ManifestModule.GetPEKind(out kinds, out _);
+        return kinds.HasFlag(PortableExecutableKinds.PE32Plus) || kinds.HasFlag(PortableExecutableKinds.Required32Bit);
     }
 }

@@ -53,6 +53,12 @@ internal sealed class CodeCache
     )
     {
         await UseAsync(app, wanted, cancellationToken).ConfigureAwait(false);
+        // Windows replaces no file that another worker reads or has loaded, so there they take turns.
+        using FileStream? turn = OperatingSystem.IsWindows()
+            ? await new CodeCacheLock(Path.Combine(apps, app, ".lock"))
+                .TakeAsync(cancellationToken)
+                .ConfigureAwait(false)
+            : null;
         List<(CodeFile, string)> found = [];
         foreach (CodeFile file in wanted)
         {
@@ -205,20 +211,27 @@ internal sealed class CodeCacheLock(string path)
     /// <exception cref="IOException">
     /// Another worker has been deleting for 30 s, or the file cannot be created.
     /// </exception>
-    public async Task<FileStream> ShareAsync(CancellationToken cancellationToken)
+    public Task<FileStream> ShareAsync(CancellationToken cancellationToken) =>
+        OpenAsync(FileShare.Read, Attempts, cancellationToken);
+
+    private async Task<FileStream> OpenAsync(FileShare share, int attempts, CancellationToken cancellationToken)
     {
         for (int attempt = 1; ; attempt++)
         {
             try
             {
-                return OwnerOnly.OpenFile(path, FileMode.OpenOrCreate, FileAccess.Read, FileShare.Read);
+                return OwnerOnly.OpenFile(path, FileMode.OpenOrCreate, FileAccess.Read, share);
             }
-            catch (IOException e) when (IsHeld(e) && attempt < Attempts)
+            catch (IOException e) when (IsHeld(e) && attempt < attempts)
             {
                 await Task.Delay(Again, TimeProvider.System, cancellationToken).ConfigureAwait(false);
             }
         }
     }
+
+    /// <summary>Takes the lock alone. Waits for five minutes at most, while others copy a whole application.</summary>
+    public Task<FileStream> TakeAsync(CancellationToken cancellationToken) =>
+        OpenAsync(FileShare.None, Attempts * 10, cancellationToken);
 
     /// <summary>Takes the lock alone, to delete files. Null if another worker holds it.</summary>
     public FileStream? TryTake()

@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Reflection.PortableExecutable;
 using System.Runtime.Loader;
 
 namespace Paxtor.Pool.Code;
@@ -21,7 +22,7 @@ internal sealed class CodeContext : AssemblyLoadContext
         // The runtime finds the symbols beside their assembly.
         foreach ((CodeFile file, string path) in files)
         {
-            if (file.Kind == CodeFileKind.Assembly)
+            if (file.IsAssembly)
                 assemblies[file.Name] = path;
             else if (file.Kind == CodeFileKind.Satellite)
                 satellites[(file.Culture.ToLowerInvariant(), file.Name.ToLowerInvariant())] = path;
@@ -42,7 +43,20 @@ internal sealed class CodeContext : AssemblyLoadContext
                 ? satellites.GetValueOrDefault((culture.ToLowerInvariant(), name.ToLowerInvariant()))
                 : assemblies.GetValueOrDefault(name);
         // Null: the runtime asks the default context next. It has the runtime and the worker's own assemblies.
-        return path is null ? null : LoadFromAssemblyPath(path);
+        return path is null ? null : LoadFile(path);
+    }
+
+    private Assembly LoadFile(string path)
+    {
+        using (FileStream file = File.OpenRead(path))
+        {
+            if (!PrecompiledCode.IsForeign(new PEHeaders(file), ApplicationFiles.PlatformOfThisProcess))
+                return LoadFromAssemblyPath(path);
+        }
+
+        byte[] image = File.ReadAllBytes(path);
+        PrecompiledCode.RemoveIfForeign(image, ApplicationFiles.PlatformOfThisProcess);
+        return LoadFromStream(new MemoryStream(image));
     }
 
     protected override nint LoadUnmanagedDll(string unmanagedDllName) =>

@@ -11,6 +11,8 @@ internal sealed record CodeFile(CodeFileKind Kind, string Path, string Hash, lon
     /// <summary>The file name without its extension. For an assembly, this is the simple name.</summary>
     public string Name => System.IO.Path.GetFileNameWithoutExtension(Path);
 
+    public bool IsAssembly => Kind is CodeFileKind.Assembly or CodeFileKind.OtherBuild;
+
     /// <summary>The culture of a satellite, which is the name of its directory.</summary>
     public string Culture =>
         Kind == CodeFileKind.Satellite ? System.IO.Path.GetFileName(System.IO.Path.GetDirectoryName(Path)) ?? "" : "";
@@ -28,4 +30,7 @@ internal enum CodeFileKind
 
     /// <summary>The symbols of an assembly. With them, the stack of an exception names files and lines.</summary>
     Symbols = 3,
+
+    /// <summary>A build of an assembly that the master does not use, for members on other platforms.</summary>
+    OtherBuild = 4,
 }

@@ -8,7 +8,7 @@ namespace Paxtor.Pool.Code;
 /// <summary>
 /// Lists the files of the master's application that workers do not have. Fields: 1 version of the runtime, 2 platform,
 /// 3 entry assembly. Then for each file: 4 kind, 5 path, 6 hash, 7 length, 8 platform. A symbol file has 9 in place of
-/// 8, because older members refuse its kind, and skip that field.
+/// 8, and another build 10, because older members refuse these kinds, and skip those fields.
 /// </summary>
 internal sealed class CodeManifest : IBuiltInPayload<CodeManifest>
 {
@@ -20,6 +20,12 @@ internal sealed class CodeManifest : IBuiltInPayload<CodeManifest>
 
     /// <summary>The simple name of the entry assembly. Empty if there is none.</summary>
     public required string Entry { get; init; }
+
+    /// <summary>See <see cref="DependencyList.IsPortable"/>.</summary>
+    public bool IsPortable { get; init; }
+
+    /// <summary>Whether the entry assembly loads only on the master's kind of processor.</summary>
+    public bool NeedsProcessor { get; init; }
 
     public required IReadOnlyList<CodeFile> Files { get; init; }
 
@@ -40,12 +46,20 @@ internal sealed class CodeManifest : IBuiltInPayload<CodeManifest>
             writer.Write(CodeManifestProto.HashField, file.Hash);
             writer.Write(CodeManifestProto.LengthField, file.Length);
             writer.Write(
-                file.Kind == CodeFileKind.Symbols
-                    ? CodeManifestProto.SymbolsPlatformField
-                    : CodeManifestProto.FilePlatformField,
+                file.Kind switch
+                {
+                    CodeFileKind.Symbols => CodeManifestProto.SymbolsPlatformField,
+                    CodeFileKind.OtherBuild => CodeManifestProto.OtherPlatformField,
+                    _ => CodeManifestProto.FilePlatformField,
+                },
                 file.Platform
             );
         }
+
+        if (IsPortable)
+            writer.Write(CodeManifestProto.IsPortableField, IsPortable);
+        if (NeedsProcessor)
+            writer.Write(CodeManifestProto.NeedsProcessorField, NeedsProcessor);
     }
 
     static CodeManifest IBuiltInPayload<CodeManifest>.Read(PayloadReader reader)
@@ -57,6 +71,8 @@ internal sealed class CodeManifest : IBuiltInPayload<CodeManifest>
         string hash = "";
         int kind = 0;
         long length = 0;
+        bool isPortable = false;
+        bool needsProcessor = false;
         List<CodeFile> files = [];
         while (reader.Next(out int field))
         {
@@ -74,8 +90,16 @@ internal sealed class CodeManifest : IBuiltInPayload<CodeManifest>
                 case CodeManifestProto.LengthField:
                     length = reader.Read<long>();
                     break;
-                case CodeManifestProto.FilePlatformField or CodeManifestProto.SymbolsPlatformField:
+                case CodeManifestProto.FilePlatformField
+                or CodeManifestProto.SymbolsPlatformField
+                or CodeManifestProto.OtherPlatformField:
                     files.Add(Sound(new CodeFile((CodeFileKind)kind, path, hash, length, reader.Read<string>())));
+                    break;
+                case CodeManifestProto.IsPortableField:
+                    isPortable = reader.Read<bool>();
+                    break;
+                case CodeManifestProto.NeedsProcessorField:
+                    needsProcessor = reader.Read<bool>();
                     break;
                 default:
                     reader.Skip();
@@ -90,6 +114,8 @@ internal sealed class CodeManifest : IBuiltInPayload<CodeManifest>
             Runtime = runtime,
             Platform = platform,
             Entry = entry,
+            IsPortable = isPortable,
+            NeedsProcessor = needsProcessor,
             Files = files,
         };
     }

@@ -57,44 +57,26 @@ internal sealed class ShippedCode(PoolNode node, CodeCache cache, LocalCode loca
         if (manifest.Runtime.Major != runtime.Major)
             return $"The master runs on .NET {manifest.Runtime}, but this member runs on .NET {runtime}: both "
                 + "need the same major version.";
-        if (manifest.Platform == platform)
-            return null;
-        CodeFile? assembly = manifest.Files.FirstOrDefault(f =>
-            f.Kind == CodeFileKind.Assembly && f.Platform.Length > 0 && !Fits(f.Platform, platform)
-        );
-        if (assembly is not null)
-            return $"{assembly.Path} targets {assembly.Platform}, which matches the master's platform "
-                + $"({manifest.Platform}), but this member runs on {platform}.";
-        CodeFile? native = manifest.Files.FirstOrDefault(f =>
-            f.Kind == CodeFileKind.Native
-            && Fits(f.Platform, manifest.Platform)
-            && !manifest.Files.Any(o =>
-                o.Kind == CodeFileKind.Native && Fits(o.Platform, platform) && Plain(o) == Plain(f)
-            )
-        );
-        return native is null
-            ? null
-            : $"The application's native file {native.Path} targets {native.Platform}, and there is none for this "
-                + $"member's platform, {platform}. Add it to the application for both platforms.";
+        return new PlatformFiles(manifest, platform).Misfit();
     }
 
-    // linux-x64 accepts files for linux-x64, linux and unix.
-    internal static bool Fits(string file, string platform)
+    /// <summary>Keeps a worker that could run no job from joining, so that the start reports its host.</summary>
+    /// <exception cref="JobCodeException">The application cannot run here.</exception>
+    public static async Task CheckAsync(PoolNode node)
     {
-        string system = platform[..platform.LastIndexOf('-')];
-        return file.Length == 0
-            || file == platform
-            || file == system
-            || (file == "unix" && system != "win")
-            || (system == "linux-musl" && file == "linux");
-    }
-
-    // The name of a library without the prefix and the extension of a platform.
-    private static string Plain(CodeFile file)
-    {
-        string name = Path.GetFileName(file.Path);
-        name = name.StartsWith("lib", StringComparison.Ordinal) ? name[3..] : name;
-        return name.Split('.')[0];
+        while (true)
+        {
+            try
+            {
+                _ = FilesForThisHost(await ApplicationFiles.SourceOf(node).GetManifestAsync().ConfigureAwait(false));
+                return;
+            }
+            catch (Exception e) when (e is NodeUnreachableException or ProcessNotFoundException)
+            {
+                // The master is still starting. If it gives this worker up, the watchdog ends it.
+                await Task.Delay(Again, node.Time).ConfigureAwait(false);
+            }
+        }
     }
 
     private async Task<CodeContext> BringAsync()
@@ -107,7 +89,12 @@ internal sealed class ShippedCode(PoolNode node, CodeCache cache, LocalCode loca
                     .FetchAsync(node, cache, FilesForThisHost)
                     .ConfigureAwait(false);
                 entry = fetched.Manifest.Entry;
-                return context = new CodeContext($"code of {node.Master}", fetched.Files);
+                CodeContext made = new($"code of {node.Master}", fetched.Files);
+                PlatformFiles files = new(fetched.Manifest, ApplicationFiles.PlatformOfThisProcess);
+                // Raised after the host's own libraries were searched.
+                made.ResolvingUnmanagedDll += (_, name) =>
+                    files.WhyMissing(name) is { } why ? throw new DllNotFoundException(why) : 0;
+                return context = made;
             }
             catch (Exception e)
                 when (node.Limits.MasterFailover
@@ -134,6 +121,6 @@ internal sealed class ShippedCode(PoolNode node, CodeCache cache, LocalCode loca
         string platform = ApplicationFiles.PlatformOfThisProcess;
         return Misfit(manifest, Environment.Version, platform) is { } misfit
             ? throw new JobCodeException(misfit)
-            : [.. manifest.Files.Where(f => Fits(f.Platform, platform))];
+            : new PlatformFiles(manifest, platform).Chosen;
     }
 }

@@ -6,6 +6,10 @@ namespace Paxtor.Pool.Files;
 /// </summary>
 internal sealed class FileRoot
 {
+    private static readonly StringComparison Comparison = OperatingSystem.IsWindows()
+        ? StringComparison.OrdinalIgnoreCase
+        : StringComparison.Ordinal;
+
     private readonly string? root;
     private readonly string realRoot = "";
     private Action? onFirstUse;
@@ -48,17 +52,25 @@ internal sealed class FileRoot
             throw new UnauthorizedAccessException(
                 $"'{path}' is outside of {root}, the directory that jobs may use on the master (PoolOptions.FilesDirectory)."
             );
+        // A job on Linux may put a time into a name. Windows would take what follows the colon for a hidden stream.
+        if (OperatingSystem.IsWindows() && full.AsSpan(root.Length).ContainsAny(":*?\"<>|"))
+            throw new ArgumentException(
+                $"'{path}' is not a valid path on the master, which runs on Windows: remove the characters :*?\"<>|"
+            );
         return full;
     }
 
     /// <summary>Returns a path as jobs write it.</summary>
-    public string Relative(string full) => Path.GetRelativePath(root!, full);
+    public string Relative(string full) => Portable(Path.GetRelativePath(root!, full));
+
+    /// <summary>Writes a path of this system with slashes, which all systems understand.</summary>
+    public static string Portable(string path) => path.Replace(Path.DirectorySeparatorChar, '/');
 
     private static bool IsInside(string path, string directory) =>
-        string.Equals(path, directory, StringComparison.Ordinal)
+        string.Equals(path, directory, Comparison)
         || path.StartsWith(
             directory.EndsWith(Path.DirectorySeparatorChar) ? directory : directory + Path.DirectorySeparatorChar,
-            StringComparison.Ordinal
+            Comparison
         );
 
     // Resolves the links in a path, as far as the path exists.

@@ -9,6 +9,8 @@ namespace Paxtor;
 /// Paths are relative to <see cref="PoolOptions.FilesDirectory"/>, and paths outside it are rejected with an
 /// <see cref="UnauthorizedAccessException"/>. An <see cref="IOException"/> is thrown if the master is unreachable, or a
 /// written file exceeds <see cref="PoolOptions.FileBytesMax"/>. Other errors are those of <see cref="File"/>.
+/// A path may have the separators of the job's system or of the master's, and listings have <c>/</c>. Content is not
+/// converted, so a text keeps its line ends.
 /// </remarks>
 public sealed class PoolFiles
 {
@@ -102,7 +104,13 @@ public sealed class PoolFiles
             Timeout = TimeSpan.FromMinutes(1),
         };
         ValueTask<Pid> StartAsync() =>
-            new(processes.StartAsync(ProcessSpec.For<MasterFileWriterProcess>(path, append), there, cancellationToken));
+            new(
+                processes.StartAsync(
+                    ProcessSpec.For<MasterFileWriterProcess>(FileRoot.Portable(path), append),
+                    there,
+                    cancellationToken
+                )
+            );
         Pid pid = await FileErrors.CallAsync(path, StartAsync, CancellationToken.None).ConfigureAwait(false);
         return new PoolFileWriter(processes, pid, path);
     }
@@ -137,7 +145,7 @@ public sealed class PoolFiles
     /// <param name="cancellationToken">Cancels the operation.</param>
     /// <returns>False if the file did not exist.</returns>
     public Task<bool> DeleteAsync(string path, CancellationToken cancellationToken = default) =>
-        FileErrors.CallAsync(path, () => files.DeleteAsync(path), cancellationToken);
+        FileErrors.CallAsync(path, () => files.DeleteAsync(FileRoot.Portable(path)), cancellationToken);
 
     /// <summary>Lists the files of a directory, as paths for the other methods.</summary>
     /// <param name="directory">The directory. <c>.</c> is the shared directory itself.</param>
@@ -151,8 +159,9 @@ public sealed class PoolFiles
         [EnumeratorCancellation] CancellationToken cancellationToken = default
     )
     {
+        ArgumentNullException.ThrowIfNull(directory);
         IAsyncEnumerator<string> listing = files
-            .ListAsync(directory, pattern, cancellationToken)
+            .ListAsync(FileRoot.Portable(directory), pattern, cancellationToken)
             .GetAsyncEnumerator(CancellationToken.None);
         await using (listing.ConfigureAwait(false))
         {
@@ -169,7 +178,7 @@ public sealed class PoolFiles
     {
         ArgumentException.ThrowIfNullOrEmpty(path);
         IAsyncEnumerator<ReadOnlyMemory<byte>> reading = files
-            .ReadAsync(path, offset, cancellationToken)
+            .ReadAsync(FileRoot.Portable(path), offset, cancellationToken)
             .GetAsyncEnumerator(CancellationToken.None);
         await using (reading.ConfigureAwait(false))
         {
@@ -179,5 +188,5 @@ public sealed class PoolFiles
     }
 
     private Task<long?> LengthAsync(string path, CancellationToken cancellationToken) =>
-        FileErrors.CallAsync(path, () => files.GetLengthAsync(path), cancellationToken);
+        FileErrors.CallAsync(path, () => files.GetLengthAsync(FileRoot.Portable(path)), cancellationToken);
 }

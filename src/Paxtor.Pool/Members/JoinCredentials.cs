@@ -1,3 +1,4 @@
+using System.Globalization;
 using Paxtor.Transport;
 
 namespace Paxtor.Pool.Members;
@@ -19,6 +20,12 @@ internal sealed record JoinCredentials
 
     /// <summary>The master's endpoint, <c>host:port</c>.</summary>
     public required string Endpoint { get; init; }
+
+    /// <summary>The host in <see cref="Endpoint"/>.</summary>
+    public string Host => Endpoint[..Endpoint.LastIndexOf(':')].Trim('[', ']');
+
+    /// <summary>The port in <see cref="Endpoint"/>.</summary>
+    public int Port => int.Parse(Endpoint.AsSpan(Endpoint.LastIndexOf(':') + 1), CultureInfo.InvariantCulture);
 
     /// <summary>The pool's secret.</summary>
     public required string Secret { get; init; }

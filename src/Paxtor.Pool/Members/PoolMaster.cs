@@ -51,7 +51,7 @@ internal sealed partial class PoolMaster
         this.log = log;
         Node = node;
         lifetime = new MasterLifetime(options.Name);
-        starter = new WorkerStarter(options);
+        starter = new WorkerStarter(options, log);
         wanted = new WantedWorkers(here);
         admissions = new Admissions(node, options, lifetime, wanted);
         drains = new MemberDrains(node, options, lifetime, admissions, log);
@@ -455,6 +455,7 @@ internal sealed partial class PoolMaster
             }
             finally
             {
+                await starter.Tunnels.CloseAllAsync().ConfigureAwait(false);
                 stopped.TrySetResult();
             }
         }

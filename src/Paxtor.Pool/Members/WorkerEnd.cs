@@ -35,6 +35,8 @@ internal sealed record WorkerEnd(string Reason, IReadOnlyList<string> LastLines)
             Signals + 9 => "killed by signal 9, possibly by the system's out-of-memory killer",
             Signals + 11 => "killed by signal 11 (segmentation fault, often in native code)",
             > Signals and < Signals + 65 => $"killed by signal {code - Signals}",
+            unchecked((int)0xC00000FD) => $"exited with code 0x{code:X} (stack overflow)",
+            unchecked((int)0xC0000005) => $"exited with code 0x{code:X} (access violation, often in native code)",
             _ => $"exited with code {code}",
         };
         return new WorkerEnd(reason, lines);

@@ -54,26 +54,43 @@ internal sealed class ProgramOutput
     public static void Install()
     {
         // Posix passes file offsets as 64 bits.
-        if (!OperatingSystem.IsLinux() || !Environment.Is64BitProcess)
+        if (!OperatingSystem.IsWindows() && !(OperatingSystem.IsLinux() && Environment.Is64BitProcess))
             return;
         try
         {
             string path = Path.Combine(UserHome.Cache(), "paxtor", Path.GetRandomFileName());
-            using (SafeFileHandle file = File.OpenHandle(path, FileMode.CreateNew, FileAccess.ReadWrite))
-            {
-                Posix.OutputTo(file);
-                File.Delete(path);
-            }
-
-            OfThisProcess = new ProgramOutput([
-                new PrintedText("/proc/self/fd/1", isError: false),
-                new PrintedText("/proc/self/fd/2", isError: true),
-            ]);
+            OfThisProcess = new ProgramOutput(Open(path));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or PoolException)
         {
-            Posix.WriteError($"The output of programs started by jobs stays in this file: {e.Message}\n");
+            WorkerStreams.WriteError($"The output of programs started by jobs stays in this file: {e.Message}\n");
         }
+    }
+
+    /// <summary>Redirects standard output to a temporary file, and opens both files.</summary>
+    private static PrintedText[] Open(string path)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            using FileStream stream = new(
+                path,
+                FileMode.CreateNew,
+                FileAccess.ReadWrite,
+                FileShare.Read,
+                bufferSize: 0,
+                FileOptions.DeleteOnClose
+            );
+            WindowsStreams.Redirect(1, stream);
+            return [new(path, isError: false), new(WorkerStreams.OutputFile!, isError: true)];
+        }
+
+        using (SafeFileHandle file = File.OpenHandle(path, FileMode.CreateNew, FileAccess.ReadWrite))
+        {
+            Posix.OutputTo(file);
+            File.Delete(path);
+        }
+
+        return [new("/proc/self/fd/1", isError: false), new("/proc/self/fd/2", isError: true)];
     }
 
     /// <summary>
@@ -184,7 +201,7 @@ internal sealed class ProgramOutput
 /// <summary>The text that this process and the programs of its jobs append to a file.</summary>
 internal sealed class PrintedText
 {
-    /// <summary>After so many bytes were read, their space on the disk is freed.</summary>
+    /// <summary>After so many bytes were read, their space on the disk is freed. Windows frees it at the exit.</summary>
     private const int FreeEvery = 1 << 20;
 
     private readonly byte[] bytes = new byte[16 * 1024];
@@ -202,7 +219,8 @@ internal sealed class PrintedText
     public PrintedText(string path, bool isError)
     {
         IsError = isError;
-        file = File.OpenHandle(path, access: FileAccess.ReadWrite, share: FileShare.ReadWrite | FileShare.Delete);
+        FileAccess access = OperatingSystem.IsWindows() ? FileAccess.Read : FileAccess.ReadWrite;
+        file = File.OpenHandle(path, access: access, share: FileShare.ReadWrite | FileShare.Delete);
         position = RandomAccess.GetLength(file);
     }
 
@@ -213,8 +231,11 @@ internal sealed class PrintedText
     /// <summary>Writes text that <see cref="Read"/> leaves out.</summary>
     public void Append(string text)
     {
+        byte[] more = Encoding.UTF8.GetBytes(text);
         lock (own)
-            own.Enqueue(Posix.AppendTo(file, Encoding.UTF8.GetBytes(text)));
+            own.Enqueue(
+                OperatingSystem.IsWindows() ? WindowsStreams.AppendError(file, more) : Posix.AppendTo(file, more)
+            );
     }
 
     /// <summary>Reads the next text. Empty if there is none.</summary>
@@ -227,7 +248,7 @@ internal sealed class PrintedText
         {
             Volatile.Write(ref position, position + count);
             // The file of standard output has no name, so no other process reads it.
-            if (!IsError && position - freedTo > FreeEvery)
+            if (!IsError && OperatingSystem.IsLinux() && position - freedTo > FreeEvery)
             {
                 Posix.FreeSpace(file, position);
                 freedTo = position;

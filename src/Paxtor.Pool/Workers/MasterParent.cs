@@ -3,7 +3,7 @@ using Paxtor.Foundation.Unix;
 namespace Paxtor.Pool.Workers;
 
 /// <summary>
-/// Proves on a worker of the master's machine that the master's process has ended. The shell that started the worker is
+/// Proves on a worker of the master's machine that the master's process has ended. The worker, or else its shell, is
 /// a child of that process. Linux gives a child another parent only when no thread of its parent can run any more. A
 /// closed connection proves nothing. Thread-safe.
 /// </summary>
@@ -23,10 +23,12 @@ internal sealed class MasterParent
     /// <summary>Returns null if there can be no proof.</summary>
     /// <param name="worker">The process id of the worker.</param>
     /// <param name="master">The process id of the master. 0 if it runs on another machine.</param>
-    public static MasterParent? Find(int worker, int master) =>
-        master != 0 && ParentOf(worker) is var shell && ParentOf(shell) == master
-            ? new MasterParent(worker, shell, master)
-            : null;
+    public static MasterParent? Find(int worker, int master)
+    {
+        int parent = ParentOf(worker);
+        int child = parent == master ? worker : parent;
+        return master != 0 && ParentOf(child) == master ? new MasterParent(worker, child, master) : null;
+    }
 
     /// <summary>Whether the master's process has certainly ended.</summary>
     public bool HasEnded =>
@@ -34,7 +36,7 @@ internal sealed class MasterParent
         && parent != 0
         && parent != master
         // Otherwise the shell has ended, and another process may have its number.
-        && ParentOf(worker) == shell;
+        && (shell == worker || ParentOf(worker) == shell);
 
     /// <summary>Returns the parent of a process. 0 if it is unknown.</summary>
     private static int ParentOf(int process)

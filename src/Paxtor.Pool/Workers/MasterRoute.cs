@@ -6,11 +6,21 @@ namespace Paxtor.Pool.Workers;
 
 /// <summary>
 /// Checks that a starting worker can connect to its master. A machine's own name often means nothing on other hosts, or
-/// resolves to 127.0.1.1. Then the address that the master's ssh connection comes from usually works.
+/// resolves to 127.0.1.1. Then the address that the master's ssh connection comes from usually works. Behind NAT
+/// or a firewall, only one of the <see cref="SshTunnels"/> does.
 /// </summary>
 internal static class MasterRoute
 {
+    public const string Remedy =
+        "Set --master-host or PoolOptions.Host to an address of the master that this host can reach, and allow TCP "
+        + "connections to all its ports.";
+
+    public const string TunnelRemedy = "Or let its sshd forward remote ports (AllowTcpForwarding yes).";
+
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>Firewalls drop packets, so each start behind one waits this long. One packet may be lost in it.</summary>
+    private static readonly TimeSpan BeforeTunnel = TimeSpan.FromSeconds(1.5);
 
     /// <summary>Finds an address of the master, and makes this process use it. Blocks.</summary>
     /// <param name="settings">The worker's settings.</param>
@@ -18,19 +28,34 @@ internal static class MasterRoute
     /// <exception cref="PoolException">The master cannot be reached. The message names the addresses.</exception>
     public static void Find(WorkerSettings settings, string? sshConnection)
     {
-        string endpoint = settings.Credentials.Endpoint;
-        string host = endpoint[..endpoint.LastIndexOf(':')].Trim('[', ']');
-        int port = settings.Credentials.LifelinePort;
-        List<string> failures = [];
-        if (Resolve(host, failures).Any(address => Answers(new IPEndPoint(address, port), failures)))
+        if (UsesTunnel(settings))
             return;
-        if (Guess(settings, sshConnection) is not { } guess || !Answers(new IPEndPoint(guess, port), failures))
+        string host = settings.Credentials.Host;
+        int port = settings.Credentials.LifelinePort;
+        TimeSpan timeout = settings is { MayTunnel: true, Tunnel: null } ? BeforeTunnel : ConnectTimeout;
+        List<string> failures = [];
+        if (Resolve(host, failures).Any(address => Answers(new IPEndPoint(address, port), timeout, failures)))
+            return;
+        if (Guess(settings, sshConnection) is not { } guess || !Answers(new IPEndPoint(guess, port), timeout, failures))
             throw new PoolException(
                 $"The worker cannot connect to the master at {host}, port {port} "
-                    + $"({string.Join("; ", failures.Distinct())}). Set --master-host or PoolOptions.Host to an "
-                    + "address of the master that this host can reach, and allow TCP connections to all its ports."
+                    + $"({string.Join("; ", failures.Distinct())}). {Remedy}"
+                    + (settings.Tunnel is null ? "" : $" {TunnelRemedy}")
             );
         HostAddresses.Pin(host, guess);
+    }
+
+    private static bool UsesTunnel(WorkerSettings settings)
+    {
+        if (settings.Tunnel is not { } ports)
+            return false;
+        IPEndPoint node = new(IPAddress.Loopback, ports.Node);
+        IPEndPoint lifeline = new(IPAddress.Loopback, ports.Lifeline);
+        if (!Answers(node, ConnectTimeout, []) || !Answers(lifeline, ConnectTimeout, []))
+            return false;
+        HostAddresses.AddTunnel(settings.Credentials.Host, settings.Credentials.Port, node);
+        HostAddresses.AddTunnel(settings.Credentials.Host, settings.Credentials.LifelinePort, lifeline);
+        return true;
     }
 
     private static IPAddress[] Resolve(string host, List<string> failures)
@@ -55,16 +80,16 @@ internal static class MasterRoute
         return IPAddress.TryParse(sshConnection?.Split(' ')[0], out IPAddress? address) ? address : null;
     }
 
-    private static bool Answers(IPEndPoint endpoint, List<string> failures)
+    private static bool Answers(IPEndPoint endpoint, TimeSpan timeout, List<string> failures)
     {
-        SocketError result = Connect(endpoint);
+        SocketError result = Connect(endpoint, timeout);
         if (result != SocketError.Success)
             failures.Add($"{endpoint}: {new SocketException((int)result).Message}");
         return result == SocketError.Success;
     }
 
     // Polled, because a timer could fire first on a busy machine although the connection is there.
-    private static SocketError Connect(IPEndPoint endpoint)
+    private static SocketError Connect(IPEndPoint endpoint, TimeSpan timeout)
     {
         Socket? socket = null;
         try
@@ -75,7 +100,7 @@ internal static class MasterRoute
         }
         catch (SocketException e) when (e.SocketErrorCode is SocketError.WouldBlock or SocketError.InProgress)
         {
-            return socket!.Poll(ConnectTimeout, SelectMode.SelectWrite) || socket.Poll(0, SelectMode.SelectError)
+            return socket!.Poll(timeout, SelectMode.SelectWrite) || socket.Poll(0, SelectMode.SelectError)
                 ? (SocketError)(int)socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error)!
                 : SocketError.TimedOut;
         }

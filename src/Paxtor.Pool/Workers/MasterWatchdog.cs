@@ -118,8 +118,7 @@ internal sealed class MasterWatchdog : IDisposable
         this.end = end;
         grace = credentials.Limits.MasterGrace;
         pause = grace / 5 < LongestPause ? grace / 5 : LongestPause;
-        string host = credentials.Endpoint[..credentials.Endpoint.LastIndexOf(':')].Trim('[', ']');
-        lifelines = [new Lifeline(credentials.Master, host, credentials.LifelinePort)];
+        lifelines = [new Lifeline(credentials.Master, credentials.Host, credentials.LifelinePort)];
         security = new LifelineSecurity(credentials.OpenSecurity(), name, time);
         Contact(time.GetTimestamp(), isAnswered: false);
         new Thread(Check, StackBytes)
@@ -136,10 +135,7 @@ internal sealed class MasterWatchdog : IDisposable
         }.Start();
     }
 
-    /// <summary>
-    /// Ends the process of a worker. Kills its process group, itself included, at once. The shell that started the
-    /// worker kills processes that have left the group.
-    /// </summary>
+    /// <summary>Ends the process of a worker at once, with all that it has started.</summary>
     public static void EndProcess(string reason)
     {
         try
@@ -149,8 +145,7 @@ internal sealed class MasterWatchdog : IDisposable
         finally
         {
             // Also if a job has left no memory for the text.
-            Posix.Kill(-Environment.ProcessId);
-            Posix.Kill(Environment.ProcessId);
+            WorkerProcessTree.KillOwn();
         }
     }
 
@@ -160,12 +155,12 @@ internal sealed class MasterWatchdog : IDisposable
     public static void EndThisProcess(string reason)
     {
         Report(reason);
-        Posix.Kill(Environment.ProcessId);
+        WorkerProcessTree.KillRoot();
     }
 
     // Not by the console, whose lock a job may hold.
     private static void Report(string reason) =>
-        Posix.WriteError(
+        WorkerStreams.WriteError(
             $"{TimeProvider.System.GetUtcNow():yyyy-MM-dd'T'HH:mm:ss.fff'Z'} {WorkerEnd.EndsItself}{reason}\n"
         );
 
@@ -320,7 +315,7 @@ internal sealed class MasterWatchdog : IDisposable
                 if (known.Length > 1)
                     refusedSince = -1;
                 // The next attempt shows whether the master is there. The other thread limits the time.
-                Posix.WriteError($"The lifeline to the master {master.Node} is interrupted: {e.Message}\n");
+                WorkerStreams.WriteError($"The lifeline to the master {master.Node} is interrupted: {e.Message}\n");
             }
 
             // The next master is found soon, because there is no pause between the attempts of a round.
@@ -349,7 +344,8 @@ internal sealed class MasterWatchdog : IDisposable
 
     private Socket Connect(Lifeline master)
     {
-        IPAddress[] addresses = HostAddresses.Of(master.Host);
+        IPEndPoint? tunnel = HostAddresses.TunnelTo(master.Host, master.Port);
+        IPAddress[] addresses = tunnel is null ? HostAddresses.Of(master.Host) : [tunnel.Address];
         Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
@@ -359,7 +355,7 @@ internal sealed class MasterWatchdog : IDisposable
             // A machine that is gone does not answer. Linux would try to connect for two minutes.
             if (credentials.Limits.MasterFailover && OperatingSystem.IsLinux())
                 socket.SetRawSocketOption(IpProtoTcp, TcpSynCount, BitConverter.GetBytes(1));
-            socket.Connect(addresses, master.Port);
+            socket.Connect(addresses, tunnel?.Port ?? master.Port);
             return socket;
         }
         catch

@@ -13,10 +13,12 @@ internal static class Posix
     private const int MarkShift = 8;
     private const int ReadPersonality = -1;
     private const int ReadOnly = 0;
+    private const int WriteOnly = 1;
     private const int SetFlags = 4;
     private const int DuplicateUntilExec = 1030;
     private const uint MacCloseOnExec = 0x20006601;
     private const int Append = 0x400;
+    private const int MacAppend = 8;
     private const int FromCurrent = 1;
     private const int KeepSize = 1;
     private const int PunchHole = 2;
@@ -64,6 +66,16 @@ internal static class Posix
         if (old < 0 || (!isLinux && Libc.ControlDevice(old, MacCloseOnExec) < 0) || Libc.DuplicateTo(2, 1) < 0)
             throw new IOException("Standard output cannot be redirected.");
         return old;
+    }
+
+    /// <summary>Redirects standard error to the end of a file that exists.</summary>
+    /// <exception cref="IOException">It cannot be opened.</exception>
+    public static void ErrorTo(string path)
+    {
+        int file = Libc.Open(path, WriteOnly | (OperatingSystem.IsLinux() ? Append : MacAppend));
+        if (file < 0 || Libc.DuplicateTo(file, 2) < 0)
+            throw new IOException($"Standard error cannot be redirected to {path}.");
+        _ = Libc.Close(file);
     }
 
     /// <summary>Redirects standard output to the end of a file.</summary>

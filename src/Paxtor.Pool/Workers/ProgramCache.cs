@@ -11,11 +11,17 @@ internal static class ProgramCache
 {
     private const UnixFileMode Mode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
+    /// <summary>Windows renames no directory while a virus scanner has one of its new files open.</summary>
+    private static readonly TimeSpan ScanTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>The cache of this machine, with a directory for each program.</summary>
+    public static string Folder => Path.Combine(UserHome.Cache(), "paxtor", "worker");
+
     /// <summary>Puts the program into the cache of this machine, if it is not there.</summary>
     /// <exception cref="PoolException">The program cannot be written.</exception>
     public static void Fill(WorkerFiles files)
     {
-        string cache = Path.Combine(UserHome.Cache(), "paxtor", "worker");
+        string cache = Folder;
         string target = Path.Combine(cache, files.Hash);
         if (File.Exists(Path.Combine(target, WorkerFiles.Program)))
             return;
@@ -36,36 +42,41 @@ internal static class ProgramCache
     }
 
     /// <summary>Writes the program as a tar.</summary>
-    public static async Task WriteTarAsync(WorkerFiles files, Stream output)
+    public static async Task WriteTarAsync(IEnumerable<(string Name, byte[] Content)> files, Stream output)
     {
         TarWriter tar = new(output, TarEntryFormat.Ustar, leaveOpen: true);
         await using (tar.ConfigureAwait(false))
         {
-            foreach ((string name, string path) in files.Files)
+            foreach ((string name, byte[] content) in files)
             {
-                FileStream data = File.OpenRead(path);
-                await using (data.ConfigureAwait(false))
-                    await WriteAsync(name, data).ConfigureAwait(false);
+                using MemoryStream data = new(content);
+                UstarTarEntry entry = new(TarEntryType.RegularFile, name) { DataStream = data, Mode = Mode };
+                await tar.WriteEntryAsync(entry).ConfigureAwait(false);
             }
-
-            using MemoryStream config = new(files.RuntimeConfig);
-            await WriteAsync(WorkerFiles.RuntimeConfigName, config).ConfigureAwait(false);
         }
-
-        Task WriteAsync(string name, Stream data) =>
-            tar.WriteEntryAsync(new UstarTarEntry(TarEntryType.RegularFile, name) { DataStream = data, Mode = Mode });
     }
 
     private static void Publish(string temporary, string target)
     {
-        try
+        long began = TimeProvider.System.GetTimestamp();
+        SpinWait.SpinUntil(() =>
         {
-            Directory.Move(temporary, target);
-        }
-        catch (IOException) when (File.Exists(Path.Combine(target, WorkerFiles.Program)))
-        {
-            // Another process has put the same program there first.
-            Directory.Delete(temporary, recursive: true);
-        }
+            try
+            {
+                Directory.Move(temporary, target);
+            }
+            catch (IOException) when (File.Exists(Path.Combine(target, WorkerFiles.Program)))
+            {
+                // Another process has put the same program there first.
+                Directory.Delete(temporary, recursive: true);
+            }
+            catch (IOException)
+                when (OperatingSystem.IsWindows() && TimeProvider.System.GetElapsedTime(began) < ScanTimeout)
+            {
+                return false;
+            }
+
+            return true;
+        });
     }
 }

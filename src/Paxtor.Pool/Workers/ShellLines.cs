@@ -42,7 +42,17 @@ internal static class ShellLines
     {
         try
         {
-            return await stream.ReadAsync(buffer).ConfigureAwait(false);
+            // The pipes of a process on Windows are synchronous, and each would block a thread of the thread pool.
+            return OperatingSystem.IsWindows()
+                ? await Task
+                    .Factory.StartNew(
+                        () => stream.Read(buffer),
+                        CancellationToken.None,
+                        TaskCreationOptions.LongRunning,
+                        TaskScheduler.Default
+                    )
+                    .ConfigureAwait(false)
+                : await stream.ReadAsync(buffer).ConfigureAwait(false);
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException or OperationCanceledException)
         {

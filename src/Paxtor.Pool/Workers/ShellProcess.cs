@@ -9,7 +9,7 @@ namespace Paxtor.Pool.Workers;
 
 /// <summary>
 /// The process of a shell that starts a worker, on this machine or through the remote shell. Reads what the shell
-/// prints.
+/// prints. For a <see cref="DirectWorker"/> it is the worker's own process, and reports the same as a shell.
 /// </summary>
 internal sealed class ShellProcess : IAsyncDisposable
 {
@@ -20,6 +20,7 @@ internal sealed class ShellProcess : IAsyncDisposable
 
     private readonly Lock gate = new();
     private readonly Process process;
+    private readonly DirectWorker? direct;
     private readonly Queue<string> lines = new();
     private readonly TaskCompletionSource<string?> verdict = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Task reading;
@@ -30,9 +31,11 @@ internal sealed class ShellProcess : IAsyncDisposable
     private bool disposed;
     private bool isBelowJob;
 
-    private ShellProcess(Process process, string? id, string begin)
+    private ShellProcess(Process process, string? id, string begin, DirectWorker? direct)
     {
         this.process = process;
+        this.direct = direct;
+        worker = direct is null ? 0 : process.Id;
         if (begin.Length > 0)
             begun = WriteAsync(input => input.WriteAsync(Encoding.UTF8.GetBytes(begin)).AsTask(), isLast: false);
         Id = id;
@@ -88,13 +91,15 @@ internal sealed class ShellProcess : IAsyncDisposable
     /// Whether the worker ends when this process does. Then other nodes get the locks of this process only when the
     /// shell has ended, too: the worker may do what a lock protects.
     /// </param>
+    /// <param name="direct">Set if the program is the worker itself. The result owns it.</param>
     /// <exception cref="PoolException">There is no such program.</exception>
     public static ShellProcess Start(
         string program,
         IEnumerable<string> arguments,
         string? id = null,
         string begin = "",
-        bool endsWithMaster = false
+        bool endsWithMaster = false,
+        DirectWorker? direct = null
     )
     {
         string file = ProgramPath.Find(program) ?? Path.Combine(AppContext.BaseDirectory, program);
@@ -120,7 +125,7 @@ internal sealed class ShellProcess : IAsyncDisposable
 
         try
         {
-            return new ShellProcess(Process.Start(info)!, id, begin);
+            return new ShellProcess(direct?.Start(info) ?? Process.Start(info)!, id, begin, direct);
         }
         catch (Win32Exception e)
         {
@@ -192,6 +197,13 @@ internal sealed class ShellProcess : IAsyncDisposable
         // A program that the shell has left behind may hold its output open (ssh's ControlPersist does).
         await said.WaitAsync(Drain, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Volatile.Write(ref exitCode, process.ExitCode);
+        if (direct is not null)
+        {
+            using (direct)
+                await direct.CleanUpAsync(process.Id, Keep).ConfigureAwait(false);
+            verdict.TrySetResult($"{ShellScript.Ended} {process.ExitCode}");
+        }
+
         verdict.TrySetResult(null);
     }
 

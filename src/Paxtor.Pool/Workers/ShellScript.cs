@@ -10,7 +10,7 @@ internal static class ShellScript
     /// <summary>The first word of lines for the master. All other lines are output of programs.</summary>
     public const string Mark = "PAXTOR-WORKER";
 
-    /// <summary>The program of the worker is not in the cache of the host.</summary>
+    /// <summary>The worker's program is not in the host's cache. The host's platform follows if it is another.</summary>
     public const string Missing = "MISSING";
 
     /// <summary>The worker was started. Its process id follows.</summary>
@@ -21,6 +21,11 @@ internal static class ShellScript
 
     /// <summary>The worker cannot start. The reason follows.</summary>
     public const string Error = "ERROR";
+
+    /// <summary>
+    /// Reports that sshd has handled the forwardings. Ends with its standard input, and so with a killed master too.
+    /// </summary>
+    public const string HoldTunnel = $"echo {Mark} OPEN; read l";
 
     /// <summary>Enough for an exception's message, which stands before its stack.</summary>
     private const int LastLines = 100;
@@ -72,8 +77,10 @@ internal static class ShellScript
         StringBuilder script = new();
         // Signals are caught, not ignored: the programs that jobs start would inherit an ignored signal.
         script.Append("trap : HUP INT TERM QUIT PIPE; ");
-        script.Append($"{UserHome.Script(home)}d=\"{UserHome.CacheInScript}/paxtor/worker/{hash}\"; ");
-        script.Append($"if [ ! -e \"$d/{WorkerFiles.Program}\" ]; then echo {Mark} {Missing}; exit 0; fi; ");
+        script.Append("_platform=; ").Append(location.IsHere ? "" : FindPlatform());
+        script.Append(UserHome.Script(home));
+        script.Append($"d=\"{UserHome.CacheInScript}/paxtor/worker/{hash}$_platform\"; ");
+        script.Append($"if [ ! -e \"$d/{WorkerFiles.Program}\" ]; then echo {Mark} {Missing} $_platform; exit 0; fi; ");
         // First, because the variables may say where .NET is.
         script.Append(WorkerEnvironment.Script(options.Environment.Count));
         if (options.WorkingDirectory is { } directory)
@@ -82,9 +89,9 @@ internal static class ShellScript
             );
         if (dotNet is null)
         {
-            script.Append(
-                "n=; for f in \"$(command -v dotnet)\" \"$DOTNET_ROOT/dotnet\" /usr/share/dotnet/dotnet /usr/lib/dotnet/dotnet /usr/local/share/dotnet/dotnet \"$h/.dotnet/dotnet\"; "
-            );
+            script.Append("n=; for f in \"$(command -v dotnet)\" \"$DOTNET_ROOT/dotnet\" ");
+            script.AppendJoin(' ', DotNetProgram.Directories.Select(static d => $"{d}/dotnet"));
+            script.Append(" \"$h/.dotnet/dotnet\"; ");
             script.Append("do if [ -x \"$f\" ]; then n=\"$f\"; break; fi; done; ");
         }
         else
@@ -97,9 +104,9 @@ internal static class ShellScript
             .Append(Mark)
             .Append(' ')
             .Append(Error)
-            .Append(" there is no dotnet${n:+ at $n}: install the .NET runtime ")
-            .Append(Environment.Version.ToString(2));
-        script.Append(", or set its path with PoolOptions.DotNet\"; exit 127; fi; ");
+            .Append(" there is no dotnet${n:+ at $n}: ")
+            .Append(DotNetProgram.Remedy);
+        script.Append("\"; exit 127; fi; ");
         script.Append("b=\"").Append(OutputFile(host)).Append("\"; o=$b; i=1; exec 3<&0; ");
         // Workers that run at the same time have files of their own. So the last lines of a file are those of one
         // worker. The lock ends with this shell. It is on another file, because .NET programs cannot read a file that
@@ -139,6 +146,11 @@ internal static class ShellScript
         // Without a reader, this fails.
         + $"i=$((i+1)); [ $((i%20)) -ne 0 ] || echo {Mark} {Runs} 0 || exit; sleep 0.5; done; echo {Mark} {Ended} ${{l#* }}";
 
+    private static string FindPlatform() =>
+        "case $(uname -sm 2>/dev/null) in "
+        + string.Concat(WorkerFiles.OtherPlatforms.Select(static p => $"\"{p.Uname}\") _platform={p.Name};; "))
+        + "esac; ";
+
     // Repeated, because a process that was found may have started another one since the last search.
     private static string KillRest(string id) =>
         $"kill -s KILL -- -$p 2>/dev/null; i=0; while [ $i -lt {Sweeps} ]; do i=$((i+1)); "
@@ -146,7 +158,7 @@ internal static class ShellScript
         + "for f in $l; do f=${f#/proc/}; kill -9 ${f%/environ} 2>/dev/null; done; done; ";
 
     /// <summary>Puts the program, a tar on standard input, into the cache, completely or not at all.</summary>
-    /// <param name="hash">The hash of the program.</param>
+    /// <param name="hash">The hash of the program, and the platform if it is not this one.</param>
     /// <remarks>
     /// If another shell was faster, <c>mv</c> fails. It is given the parent directory, because it would move into an
     /// existing target, and that of macOS has no <c>-T</c>.

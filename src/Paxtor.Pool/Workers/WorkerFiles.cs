@@ -17,6 +17,14 @@ internal sealed class WorkerFiles
 
     private static readonly Lazy<WorkerFiles> Current = new(Collect);
 
+    private static readonly (string Name, string Uname)[] Platforms =
+    [
+        ("linux-x64", "Linux x86_64"),
+        ("linux-arm64", "Linux aarch64"),
+        ("osx-x64", "Darwin x86_64"),
+        ("osx-arm64", "Darwin arm64"),
+    ];
+
     private WorkerFiles(IReadOnlyList<(string Name, string Path)> files, byte[] runtimeConfig, string hash)
     {
         Files = files;
@@ -29,6 +37,13 @@ internal sealed class WorkerFiles
 
     /// <summary>The name of the file that says which runtime the program needs, and has its switches.</summary>
     public static string RuntimeConfigName => Launcher + ".runtimeconfig.json";
+
+    /// <summary>
+    /// The platforms that get a build of their own, with their <c>uname -sm</c>. Precompiled code runs with both C
+    /// libraries of Linux.
+    /// </summary>
+    public static IEnumerable<(string Name, string Uname)> OtherPlatforms =>
+        Platforms.Where(static p => !RuntimeIds.Of(ApplicationFiles.PlatformOfThisProcess).Contains(p.Name));
 
     /// <summary>The assemblies: the name of each file on the worker, and its path here.</summary>
     public IReadOnlyList<(string Name, string Path)> Files { get; }
@@ -55,6 +70,21 @@ internal sealed class WorkerFiles
                     + "to workers. To start a pool from it, publish it as separate files."
             );
         return trusted.Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries);
+    }
+
+    /// <summary>Reads all files for a host.</summary>
+    /// <param name="platform">One of <see cref="OtherPlatforms"/>, or empty for that of this process.</param>
+    public IEnumerable<(string Name, byte[] Content)> Read(string platform)
+    {
+        foreach ((string name, string path) in Files)
+        {
+            string? own = platform.Length == 0 ? null : DependencyList.OfThisProcess.Find(name, platform);
+            byte[] content = File.ReadAllBytes(own ?? path);
+            PrecompiledCode.RemoveIfForeign(content, platform);
+            yield return (name, content);
+        }
+
+        yield return (RuntimeConfigName, RuntimeConfig);
     }
 
     private static WorkerFiles Collect()

@@ -98,6 +98,13 @@ internal static class UserHome
     /// <exception cref="PoolException">There is neither.</exception>
     public static string Directory()
     {
+        // Only on Unix does .NET read it.
+        if (
+            OperatingSystem.IsWindows()
+            && Environment.GetEnvironmentVariable("HOME") is { } set
+            && Path.IsPathFullyQualified(set)
+        )
+            return set;
         string home = Environment.GetFolderPath(
             Environment.SpecialFolder.UserProfile,
             Environment.SpecialFolderOption.DoNotVerify

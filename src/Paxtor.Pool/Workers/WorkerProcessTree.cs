@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text;
 using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Unix;
@@ -5,8 +6,8 @@ using Paxtor.Foundation.Unix;
 namespace Paxtor.Pool.Workers;
 
 /// <summary>
-/// A worker of this machine and all processes that it has started. They are known by an environment variable that each
-/// process hands down. Linux only; finds nothing elsewhere.
+/// A worker of this machine and all processes that it has started. On Linux they are known by an environment variable
+/// that each process hands down, and on Windows by a job object. macOS has only the process group.
 /// </summary>
 internal static class WorkerProcessTree
 {
@@ -20,9 +21,57 @@ internal static class WorkerProcessTree
     /// The longest wait for the processes to end. The system cannot end a process that waits for a disk that does not
     /// answer.
     /// </summary>
-    private static readonly TimeSpan ExitTimeout = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan ExitTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>Kills all of them, until none is left that could start another.</summary>
+    /// <summary>Windows may date the start of a process by a clock that ticks this slowly.</summary>
+    private static readonly TimeSpan WindowsTick = TimeSpan.FromMilliseconds(16);
+
+    /// <summary>Set in a worker on Windows. Only its exit closes it.</summary>
+    private static JobObject? own;
+
+    /// <summary>Makes this process the root of a tree.</summary>
+    /// <param name="isStandby">Whether the processes that it starts are workers, which outlive it.</param>
+    /// <exception cref="PoolException">The system refuses.</exception>
+    public static void BecomeRoot(bool isStandby)
+    {
+        if (OperatingSystem.IsWindows())
+        {
+            using Process self = Process.GetCurrentProcess();
+            own = new JobObject(self, killsOnClose: !isStandby);
+        }
+        else if (!Posix.BecomeLeader())
+        {
+            throw new PoolException("The worker cannot become a process group leader.");
+        }
+    }
+
+    /// <summary>Kills this worker, and all that it has started.</summary>
+    public static void KillOwn()
+    {
+        try
+        {
+            // Otherwise its shell kills the processes that have left its group.
+            if (WorkerStreams.OutputFile is not null)
+                Kill(Environment.GetEnvironmentVariable(Variable)!);
+        }
+        finally
+        {
+            if (!OperatingSystem.IsWindows())
+                Posix.Kill(-Environment.ProcessId);
+            KillRoot();
+        }
+    }
+
+    /// <summary>Kills this worker or standby.</summary>
+    public static void KillRoot()
+    {
+        if (OperatingSystem.IsWindows())
+            JobObject.KillThisProcess();
+        else
+            Posix.Kill(Environment.ProcessId);
+    }
+
+    /// <summary>Kills all of them but this process, until none is left that could start another.</summary>
     /// <returns>Whether none is left. False also if this is not known.</returns>
     public static bool Kill(string id)
     {
@@ -53,12 +102,15 @@ internal static class WorkerProcessTree
     /// <returns>Their number.</returns>
     public static int Kill(string id, int mark, long since, bool isAlone)
     {
+        if (OperatingSystem.IsWindows())
+        {
+            TimeSpan age = BootTimeProvider.Instance.GetElapsedTime(since) + WindowsTick;
+            return isAlone && own is not null ? own.KillYounger(TimeProvider.System.GetUtcNow() - age) : 0;
+        }
+
         long ticks = since / (BootTimeProvider.Instance.TimestampFrequency / TicksPerSecond);
         HashSet<int> killed = [];
-        List<(int Id, int Parent, long Started, int Mark)> all =
-        [
-            .. Find(id).Where(static p => p != Environment.ProcessId).Select(Read),
-        ];
+        List<(int Id, int Parent, long Started, int Mark)> all = [.. Find(id).Select(Read)];
         // A parent may stand behind its children.
         for (int before = -1; before < killed.Count; )
         {
@@ -90,7 +142,8 @@ internal static class WorkerProcessTree
         }
     }
 
-    private static IEnumerable<int> Find(string id) => ProcessStat.AllIds().Where(p => Has(p, $"{Variable}={id}\0"));
+    private static IEnumerable<int> Find(string id) =>
+        ProcessStat.AllIds().Where(p => p != Environment.ProcessId && Has(p, $"{Variable}={id}\0"));
 
     private static bool Has(int process, string entry)
     {

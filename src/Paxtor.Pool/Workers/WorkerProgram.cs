@@ -3,6 +3,7 @@ using System.Text;
 using Microsoft.Extensions.Logging;
 using Microsoft.Win32.SafeHandles;
 using Paxtor.Foundation.Unix;
+using Paxtor.Pool.Code;
 using Paxtor.Pool.Members;
 using Paxtor.Pool.Output;
 
@@ -23,22 +24,23 @@ internal static class WorkerProgram
     public static int Run(string[] arguments)
     {
         _ = arguments;
-        int toMaster = Posix.OutputToError();
+        int toMaster = WorkerStreams.Redirect();
         ProgramOutput.Install();
         MasterWatchdog? watchdog = null;
         Action<string> end = MasterWatchdog.EndProcess;
         try
         {
             WorkerSettings settings = WorkerSettings.Read(SettingsInput.ReadLine());
-            if (!settings.Credentials.IsLoopbackOnly)
-                MasterRoute.Find(settings, Environment.GetEnvironmentVariable("SSH_CONNECTION"));
+            if (!settings.Credentials.IsLoopbackOnly && !FindsMaster(settings, toMaster))
+                return Failed;
 
+            if (settings.NewLine != Environment.NewLine)
+                Console.Out.NewLine = Console.Error.NewLine = settings.NewLine;
             settings.Culture?.Check(settings.Name);
             settings.Culture?.MakeDefault();
             if (settings.IsStandby)
                 end = MasterWatchdog.EndThisProcess;
-            if (!Posix.BecomeLeader())
-                throw new PoolException("The worker cannot become a process group leader.");
+            WorkerProcessTree.BecomeRoot(settings.IsStandby);
             ThreadPool.GetMinThreads(out _, out int completion);
             ThreadPool.SetMinThreads(Math.Max(LeastThreads, Environment.ProcessorCount), completion);
             watchdog = new(
@@ -57,13 +59,29 @@ internal static class WorkerProgram
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            Posix.WriteError($"{e}\n");
+            WorkerStreams.WriteError($"{e}\n");
             if (toMaster >= 0)
                 Write(toMaster, $"{ShellScript.Mark} {ShellScript.Error} {e.Message.ReplaceLineEndings(" ")}\n");
             // A job may have started threads that would keep the process running, and nothing would watch it any more.
             if (watchdog is not null)
                 end(e.Message);
             return Failed;
+        }
+    }
+
+    /// <summary>If there is no route, tells the master why, and which ports are free for a tunnel.</summary>
+    private static bool FindsMaster(WorkerSettings settings, int toMaster)
+    {
+        try
+        {
+            MasterRoute.Find(settings, Environment.GetEnvironmentVariable("SSH_CONNECTION"));
+            return true;
+        }
+        catch (PoolException e)
+        {
+            WorkerStreams.WriteError($"{e.Message}\n");
+            Write(toMaster, $"{ShellScript.Mark} {new NoRoute(TunnelPorts.FindFree(), e.Message).Write()}\n");
+            return false;
         }
     }
 
@@ -96,6 +114,8 @@ internal static class WorkerProgram
                 await watchdog.Reached.ConfigureAwait(false);
                 if (standby is not null)
                     await standby.PrepareAsync().ConfigureAwait(false);
+                else if (settings.Platform != ApplicationFiles.PlatformOfThisProcess)
+                    await ShippedCode.CheckAsync(node).ConfigureAwait(false);
                 await node.BecomeMemberAsync().ConfigureAwait(false);
                 standby?.Begin();
                 started();
@@ -117,18 +137,14 @@ internal static class WorkerProgram
     {
         int descriptor = toMaster;
         toMaster = -1;
-        Posix.LetGo(descriptor);
+        WorkerStreams.LetGo(descriptor);
     }
 
     private static void Write(int descriptor, string text)
     {
         try
         {
-            using FileStream stream = new(
-                new SafeFileHandle(descriptor, ownsHandle: true),
-                FileAccess.Write,
-                bufferSize: 0
-            );
+            using FileStream stream = new(WorkerStreams.HandleOf(descriptor), FileAccess.Write, bufferSize: 0);
             stream.Write(Encoding.UTF8.GetBytes(text));
         }
         catch (IOException e)
@@ -193,7 +209,7 @@ internal static class SettingsInput
     /// <exception cref="PoolException">The input ended, or the line is too long.</exception>
     public static string ReadLine()
     {
-        using SafeFileHandle input = new(0, ownsHandle: false);
+        using SafeFileHandle input = WorkerStreams.HandleOf(0);
         using FileStream stream = new(input, FileAccess.Read, bufferSize: 0);
         return ReadLine(stream);
     }

@@ -83,6 +83,8 @@ internal static class WorkerRuntimeConfig
             // After the usual 30 calls, each worker would recompile the pool's own code during its first jobs, for
             // most of a second. Hot methods get here at once, and long loops are optimized while they run.
             ["System.Runtime.TieredCompilation.CallCountThreshold"] = "5000",
+            // After each message, threads of the thread pool would spin on the processors that the jobs need.
+            ["System.Threading.ThreadPool.UnfairSemaphoreSpinLimit"] = "0",
         };
         // AppContext has the values that are in effect, but cannot list their names.
         foreach (string name in Files().Where(File.Exists).SelectMany(NamesIn).Where(Travels))

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text;
 using System.Text.Json;
 using Paxtor.Foundation.Wire;
+using Paxtor.Pool.Code;
 using Paxtor.Pool.Jobs;
 using Paxtor.Pool.Members;
 
@@ -25,6 +26,18 @@ internal sealed record WorkerSettings(string Name, JoinCredentials Credentials, 
 
     /// <summary>Whether nobody has chosen the master's address, so that another one may be tried.</summary>
     public bool MayGuessMaster { get; init; }
+
+    /// <summary>Whether the master can open a tunnel if the worker cannot reach it.</summary>
+    public bool MayTunnel { get; init; }
+
+    /// <summary>The ports of the worker's host that lead to the master. Null without a tunnel.</summary>
+    public TunnelPorts? Tunnel { get; init; }
+
+    /// <summary>The master's runtime identifier.</summary>
+    public string Platform { get; init; } = ApplicationFiles.PlatformOfThisProcess;
+
+    /// <summary>The line end of the master, where the output of jobs is shown.</summary>
+    public string NewLine => Platform.StartsWith("win-", StringComparison.Ordinal) ? "\r\n" : "\n";
 
     /// <summary>The worker's share of its host. Read it on that host.</summary>
     public WorkerResources? Resources =>
@@ -57,6 +70,10 @@ internal sealed record WorkerSettings(string Name, JoinCredentials Credentials, 
             json.WriteBoolean("guess", MayGuessMaster);
             json.WriteBoolean("standby", IsStandby);
             json.WriteNumber("masterProcess", MasterProcess);
+            json.WriteString("platform", Platform);
+            json.WriteBoolean("mayTunnel", MayTunnel);
+            if (Tunnel is not null)
+                json.WriteString("tunnel", Tunnel.Write());
             if (Culture is not null)
                 json.WriteBase64String("culture", Culture.Bytes);
             if (Host is not null)
@@ -107,6 +124,10 @@ internal sealed record WorkerSettings(string Name, JoinCredentials Credentials, 
                     : null,
                 IsStandby = json.GetProperty("standby").GetBoolean(),
                 MasterProcess = json.GetProperty("masterProcess").GetInt32(),
+                // An older master sends none of these to the nodes that it attaches.
+                Platform = json.TryGetProperty("platform", out _) ? Text(json, "platform") : "",
+                MayTunnel = json.TryGetProperty("mayTunnel", out JsonElement may) && may.GetBoolean(),
+                Tunnel = json.TryGetProperty("tunnel", out _) ? TunnelPorts.Read(Text(json, "tunnel")) : null,
             };
         }
         catch (Exception e)

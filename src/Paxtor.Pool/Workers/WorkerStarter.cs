@@ -1,14 +1,19 @@
 using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
-using Paxtor.Pool.Code;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Pool.Members;
 
 namespace Paxtor.Pool.Workers;
 
-/// <summary>Starts workers, each by a shell. On another machine, the shell runs through the remote shell.</summary>
+/// <summary>
+/// Starts workers, each by a shell or as a <see cref="DirectWorker"/>. On another machine, the shell runs through the
+/// remote shell.
+/// </summary>
 /// <param name="options">The settings of the pool.</param>
-internal sealed class WorkerStarter(PoolOptions options)
+/// <param name="log">The logger, if any.</param>
+internal sealed class WorkerStarter(PoolOptions options, ILogger? log = null)
 {
     private readonly Lock gate = new();
     private readonly Jobs.JobCulture culture = Jobs.JobCulture.Current;
@@ -17,6 +22,8 @@ internal sealed class WorkerStarter(PoolOptions options)
 
     /// <summary>The first shell of each start that is under way.</summary>
     private readonly ConcurrentDictionary<string, ShellProcess> underWay = new(StringComparer.Ordinal);
+
+    public SshTunnels Tunnels { get; } = new(log ?? NullLogger.Instance);
 
     /// <summary>Whether a worker is being started, and the shell on its host has answered.</summary>
     public bool HasAnswered(WorkerLocation location) =>
@@ -36,30 +43,45 @@ internal sealed class WorkerStarter(PoolOptions options)
     )
     {
         ShellProcess? shell = null;
+        RemoteShell remote = ShellOf(location.Settings);
         WorkerSettings settings = new(location.Node, credentials, location.Settings)
         {
             Culture = culture,
             MayGuessMaster = options.Host is null && !(location.IsHere && options.MasterFailover),
             IsStandby = location.IsStandby,
             MasterProcess = location.IsHere && !options.MasterFailover ? Environment.ProcessId : 0,
+            MayTunnel = !location.IsHere && remote.IsSsh,
+            Tunnel = Tunnels.Find(location.Host, remote),
         };
         try
         {
             shell = Run(location);
             underWay[location.Node] = shell;
             string? verdict = await SendSettingsAsync(shell, settings, joined, cancellationToken).ConfigureAwait(false);
-            if (verdict == ShellScript.Missing)
+            if (MissingPlatform(verdict) is { } platform)
             {
                 await shell.DisposeAsync().ConfigureAwait(false);
                 // On this machine, this happens only if the cache was emptied just now. The program is never sent here
                 // through the remote shell.
                 if (!location.IsHere)
-                    await SendOnceAsync(location.Settings, WorkerFiles.OfThisProcess(), cancellationToken)
-                        .ConfigureAwait(false);
+                    await SendOnceAsync(location.Settings, platform, cancellationToken).ConfigureAwait(false);
                 shell = Run(location);
                 verdict = await SendSettingsAsync(shell, settings, joined, cancellationToken).ConfigureAwait(false);
             }
 
+            if (settings is { MayTunnel: true, Tunnel: null } && NoRoute.Read(verdict) is { Free: var free })
+            {
+                await shell.DisposeAsync().ConfigureAwait(false);
+                TunnelPorts ports = await Tunnels
+                    .OpenAsync(location.Host, remote, free, credentials, cancellationToken)
+                    .ConfigureAwait(false);
+                settings = settings with { Tunnel = ports };
+                shell = Run(location);
+                verdict = await SendSettingsAsync(shell, settings, joined, cancellationToken).ConfigureAwait(false);
+            }
+
+            if (settings.Tunnel is not null && NoRoute.Read(verdict) is not null)
+                await Tunnels.CloseAsync(location.Host, settings.Tunnel).ConfigureAwait(false);
             if (joined.IsCompletedSuccessfully)
                 return (shell, null);
             return (null, await ExplainAsync(shell, location, verdict, cancellationToken).ConfigureAwait(false));
@@ -98,6 +120,8 @@ internal sealed class WorkerStarter(PoolOptions options)
     /// <exception cref="PoolException">The remote shell cannot be run.</exception>
     public ShellProcess WatchEnd(WorkerLocation location, string id)
     {
+        if (location.IsHere && DirectWorker.IsNeeded)
+            throw new PoolException("it has no shell, so its end is certain only after MasterGrace.");
         string script = ShellScript.WaitForEnd(id);
         return location.IsHere
             ? ShellProcess.Start("sh", ["-c", script])
@@ -135,7 +159,11 @@ internal sealed class WorkerStarter(PoolOptions options)
         string remote = ShellOf(location.Settings).Name;
         string reason = verdict switch
         {
-            ShellScript.Missing => "The worker program is missing from the cache that it was copied to.",
+            _ when MissingPlatform(verdict) is not null =>
+                "The worker program is missing from the cache that it was copied to.",
+            _ when NoRoute.Read(verdict) is { } noRoute => noRoute.Reason,
+            _ when lines.Any(DotNetProgram.LacksRuntime) =>
+                $"Its dotnet has no fitting runtime: {DotNetProgram.Remedy}.",
             null when location.IsHere => $"sh exited with code {shell.ExitCode}.",
             null when lines.Count > 0 => $"{remote} exited with code {shell.ExitCode}: {lines[^1]}",
             null => $"{remote} exited with code {shell.ExitCode} before the worker had started.",
@@ -154,17 +182,45 @@ internal sealed class WorkerStarter(PoolOptions options)
 
     private ShellProcess RunHere(WorkerLocation location)
     {
-        WorkerPlatform.Check();
         ProgramCache.Fill(WorkerFiles.OfThisProcess());
         string id = NewId();
+        if (DirectWorker.IsNeeded)
+            return RunDirectly(location, id);
         return ShellProcess.Start(
             "sh",
-            ["-c", ShellScript.Start(location, id, options.DotNet ?? CurrentDotNet(), options)],
+            ["-c", ShellScript.Start(location, id, options.DotNet ?? DotNetProgram.OfThisProcess, options)],
             id,
             WorkerEnvironment.Lines(options.Environment),
             endsWithMaster: !options.MasterFailover
         );
     }
+
+    private ShellProcess RunDirectly(WorkerLocation location, string id)
+    {
+        string program = Path.Combine(ProgramCache.Folder, WorkerFiles.OfThisProcess().Hash, WorkerFiles.Program);
+        DirectWorker direct = new(location, id, options);
+        try
+        {
+            return ShellProcess.Start(
+                DotNetProgram.Find(options),
+                ["exec", program, .. options.Arguments],
+                id,
+                endsWithMaster: !options.MasterFailover,
+                direct: direct
+            );
+        }
+        catch (PoolException)
+        {
+            direct.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Returns the platform for which a host lacks the program: empty for this one, and null for none.</summary>
+    private static string? MissingPlatform(string? verdict) =>
+        verdict == ShellScript.Missing
+            ? ""
+            : WorkerFiles.OtherPlatforms.FirstOrDefault(p => verdict == $"{ShellScript.Missing} {p.Name}").Name;
 
     private static string NewId() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8));
 
@@ -212,27 +268,28 @@ internal sealed class WorkerStarter(PoolOptions options)
     }
 
     /// <summary>Sends the program to a host once, for all workers that start there.</summary>
-    private Task SendOnceAsync(PoolHost host, WorkerFiles files, CancellationToken cancellationToken)
+    private Task SendOnceAsync(PoolHost host, string platform, CancellationToken cancellationToken)
     {
         lock (gate)
         {
             if (!sending.TryGetValue((host.Name, host.Shell), out Task? sent) || sent.IsFaulted || sent.IsCanceled)
-                sending[(host.Name, host.Shell)] = sent = SendAsync(host, files, cancellationToken);
+                sending[(host.Name, host.Shell)] = sent = SendAsync(host, platform, cancellationToken);
             return sent;
         }
     }
 
     /// <summary>Sends the program to a host.</summary>
-    private async Task SendAsync(PoolHost host, WorkerFiles files, CancellationToken cancellationToken)
+    private async Task SendAsync(PoolHost host, string platform, CancellationToken cancellationToken)
     {
-        ShellProcess shell = RunThere(host, ShellScript.Unpack(files.Hash));
+        WorkerFiles files = WorkerFiles.OfThisProcess();
+        ShellProcess shell = RunThere(host, ShellScript.Unpack(files.Hash + platform));
         await using (shell.ConfigureAwait(false))
         {
             try
             {
                 // The write blocks if the host stops reading.
                 await shell
-                    .WriteAsync(input => ProgramCache.WriteTarAsync(files, input))
+                    .WriteAsync(input => ProgramCache.WriteTarAsync(files.Read(platform), input))
                     .WaitAsync(cancellationToken)
                     .ConfigureAwait(false);
                 await shell.Ended.WaitAsync(cancellationToken).ConfigureAwait(false);
@@ -248,19 +305,5 @@ internal sealed class WorkerStarter(PoolOptions options)
                         + $"{string.Join(' ', shell.LastLines)}"
                 );
         }
-    }
-
-    /// <summary>Returns the <c>dotnet</c> program of this process's own runtime.</summary>
-    /// <returns>
-    /// Null if this program contains its runtime. Then there is no such program, and the host's is searched for.
-    /// </returns>
-    private static string? CurrentDotNet()
-    {
-        if (RuntimeFiles.OfThisProcess.AreBesideTheApplication)
-            return null;
-        string program = Path.GetFullPath(
-            Path.Combine(Path.GetDirectoryName(typeof(object).Assembly.Location)!, "..", "..", "..", "dotnet")
-        );
-        return File.Exists(program) ? program : null;
     }
 }

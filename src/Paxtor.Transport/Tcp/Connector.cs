@@ -21,6 +21,8 @@ internal static class Connector
         CancellationToken cancellationToken
     )
     {
+        if (HostAddresses.TunnelTo(endpoint.Host, endpoint.Port) is { } tunnel)
+            endpoint = endpoint with { Address = tunnel.Address, Port = tunnel.Port };
         IPAddress[] addresses = endpoint.Address is { } known
             ? [known]
             : await ResolveAsync(endpoint.Host, cancellationToken).ConfigureAwait(false);

@@ -7,6 +7,7 @@ namespace Paxtor.Transport;
 internal static class HostAddresses
 {
     private static readonly ConcurrentDictionary<string, IPAddress> Pinned = new(StringComparer.OrdinalIgnoreCase);
+    private static readonly ConcurrentDictionary<string, IPEndPoint> Tunnels = new(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Returns the addresses of a host. Blocks.</summary>
     public static IPAddress[] Of(string host) =>
@@ -17,4 +18,10 @@ internal static class HostAddresses
     /// Paxtor owns, such as a pool's worker.
     /// </summary>
     public static void Pin(string host, IPAddress address) => Pinned[host] = address;
+
+    /// <summary>Connects to a tunnel instead of this port from now on. Its use is limited like <see cref="Pin"/>.</summary>
+    public static void AddTunnel(string host, int port, IPEndPoint tunnel) => Tunnels[$"{host} {port}"] = tunnel;
+
+    /// <summary>Returns the tunnel that leads to a port, or null.</summary>
+    public static IPEndPoint? TunnelTo(string host, int port) => Tunnels.GetValueOrDefault($"{host} {port}");
 }

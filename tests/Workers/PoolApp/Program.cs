@@ -7,6 +7,9 @@ if (args is ["surroundings"])
     return;
 }
 
+if (await Tour.TryRunAsync(args))
+    return;
+
 // A program with a pool of its own; what it prints is what the test looks at.
 PoolOptions options = new()
 {

@@ -87,8 +87,6 @@ internal static class PoolStartCommand
         CancellationToken cancellationToken
     )
     {
-        if (cluster is null && WorkerPlatform.ProblemOfAll(options.Hosts ?? []) is { } problem)
-            return Output.Fail(ExitCodes.Failed, problem);
         PoolSocket socket = PoolSocket.Of(options.Name);
         if (await PoolServer.OpenAsync(socket, cancellationToken).ConfigureAwait(false) is not { } server)
             return Output.Fail(ExitCodes.Busy, $"a pool '{options.Name}' is already running here.");

@@ -7,13 +7,14 @@ namespace Paxtor.Pool.Jobs;
 /// Marks the programs that a job starts, so that they can be killed with it. One worker runs several jobs, and the
 /// system does not tell which of them has started a program. But a program inherits the mark of the thread that starts
 /// it, and hands it down. So a thread has the mark of the job whose code it runs.
-/// Works on Linux, and on workers only: other nodes do not mark what they start.
+/// Only workers on Linux mark what they start. On Windows, all programs count as unmarked.
 /// </summary>
 internal static class JobMark
 {
-    private static readonly string? Worker = OperatingSystem.IsLinux()
-        ? Environment.GetEnvironmentVariable(WorkerProcessTree.Variable)
-        : null;
+    private static readonly string? Worker =
+        OperatingSystem.IsLinux() || OperatingSystem.IsWindows()
+            ? Environment.GetEnvironmentVariable(WorkerProcessTree.Variable)
+            : null;
 
     private static readonly ConcurrentDictionary<int, bool> Taken = new();
     private static int last;
@@ -26,7 +27,7 @@ internal static class JobMark
     /// <summary>Returns a mark that no other job has. 0 if there is none, or if this node does not mark.</summary>
     public static int Take()
     {
-        for (int i = 0; Worker is not null && i < Posix.MarkMax; i++)
+        for (int i = 0; Worker is not null && OperatingSystem.IsLinux() && i < Posix.MarkMax; i++)
         {
             int mark = (int)((uint)Interlocked.Increment(ref last) % Posix.MarkMax) + 1;
             if (Taken.TryAdd(mark, true))

@@ -36,6 +36,8 @@ internal static class HostsFile
     public static string Find(string? set, IReadOnlyList<string> directories) =>
         set
         ?? Search(directories)
+        // Notepad appends this to a name with an extension that it does not know, and Explorer hides it.
+        ?? directories.Select(static d => Path.Combine(d, Names[0] + ".txt")).FirstOrDefault(File.Exists)
         ?? throw new PoolException(
             $"No hosts file found: looked for {string.Join(" or ", Names)} in "
                 + $"{string.Join(", then in ", directories)}. List the hosts there, one per line, or set "

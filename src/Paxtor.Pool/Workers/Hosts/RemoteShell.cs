@@ -8,6 +8,11 @@ internal sealed record RemoteShell(string Program, IReadOnlyList<string> Argumen
     /// <summary>What messages call it.</summary>
     public string Name { get; init; } = Program;
 
+    /// <summary>Whether it is ssh, or is named like a wrapper of it, and so takes the option <c>-R</c>.</summary>
+    public bool IsSsh =>
+        Path.GetFileName(Name).Contains("ssh", StringComparison.OrdinalIgnoreCase)
+        || Arguments.Any(static word => Path.GetFileNameWithoutExtension(word) == "ssh");
+
     public bool Equals(RemoteShell? other) =>
         Program == other?.Program && Arguments.SequenceEqual(other.Arguments, StringComparer.Ordinal);
 

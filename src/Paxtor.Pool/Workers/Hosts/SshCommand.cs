@@ -1,9 +1,10 @@
 using System.Buffers;
+using System.Text.RegularExpressions;
 
 namespace Paxtor.Pool.Workers;
 
 /// <summary>Reads a remote shell that is written as a command line, such as <c>ssh -p 2222</c>.</summary>
-internal static class SshCommand
+internal static partial class SshCommand
 {
     private static readonly SearchValues<char> Special = SearchValues.Create("'\"\\$`~*?[(){};&|<>#");
 
@@ -14,11 +15,19 @@ internal static class SshCommand
     /// <param name="line">The command line. Not blank.</param>
     public static RemoteShell Parse(string line)
     {
-        string[] words = line.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
-        IReadOnlyList<string> defaults =
-            Path.GetFileName(words[0]) == "ssh" ? new PoolOptions().RemoteShellArguments : [];
-        return line.AsSpan().ContainsAny(Special) || words[0].Contains('=', StringComparison.Ordinal)
+        // Windows has no sh, and backslashes in its paths.
+        bool isWindows = OperatingSystem.IsWindows();
+        string[] words = isWindows
+            ? [.. WindowsWord().Matches(line).Select(static w => w.Value.Replace("\"", "", StringComparison.Ordinal))]
+            : line.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
+        IReadOnlyList<string> defaults = Path.GetFileName(words[0]) is "ssh" or "ssh.exe"
+            ? new PoolOptions().RemoteShellArguments
+            : [];
+        return !isWindows && (line.AsSpan().ContainsAny(Special) || words[0].Contains('=', StringComparison.Ordinal))
             ? new RemoteShell("sh", ["-c", $"exec env {line.Trim()} \"$@\"", "sh", .. defaults]) { Name = words[0] }
             : new RemoteShell(words[0], [.. words[1..], .. defaults]);
     }
+
+    [GeneratedRegex("""("[^"]*"|\S)+""")]
+    private static partial Regex WindowsWord();
 }

@@ -41,6 +41,20 @@ public sealed class MasterFailureTests(ITestOutputHelper output)
         );
     }
 
+    /// <summary>As by <c>pkill dotnet</c>. This is why workers have a shell where they can.</summary>
+    [Fact]
+    [Trait("Run", "Full")]
+    public async Task Master_KilledTogetherWithItsWorker_TheShellKillsThePrograms()
+    {
+        WorkerProcesses workers = new();
+        await using ChildProcess master = await StartAsync(workers, 1, 60, "busy");
+        int worker = Assert.Single(workers.Programs);
+        master.Signal(Signals.SIGSTOP);
+        Signals.Send(worker, Signals.SIGKILL);
+        await master.KillAsync();
+        await workers.GoneAsync();
+    }
+
     [Fact]
     [Trait("Run", "Long")]
     public async Task Master_KilledWhileJobsDoTheirWorst_NothingOfThemIsLeft()

@@ -31,6 +31,22 @@ public abstract class LinuxTests(Platform platform) : PlatformTests(platform)
     }
 
     [Fact]
+    public async Task Pool_OfAMasterOnThisMachine_UsesAHostOfThePlatform()
+    {
+        await using Sshd sshd = await Sshd.StartAsync($"SetEnv HOME={Here.Path} PATH={Platform.Installation}:/usr/bin");
+        await File.WriteAllTextAsync(Here[".hosts.paxtor"], $"{Sshd.HostA}\n{Sshd.HostB}");
+        string program = await Platform.BuildMixedAsync();
+
+        (int code, string output, string errors) = await ChildProcess.RunAsync(
+            "env",
+            ["-C", Here.Path, "dotnet", program, "127.0.0.1", "ssh", .. sshd.Arguments]
+        );
+
+        Assert.True(code == 0, output + errors);
+        Assert.Equal($"pool@{Sshd.HostA} runs linux-x64\npool@{Sshd.HostB} runs {Platform.Runtime}\n", output);
+    }
+
+    [Fact]
     public async Task Map_RunsCommands_AndResumesFromItsLog()
     {
         string[] map = ["pool", "map", "-k", "--joblog", "log", "--resume", "echo {} | tr a-z A-Z", ":::", "a", "b"];

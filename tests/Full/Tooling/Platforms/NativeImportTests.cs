@@ -22,12 +22,15 @@ public sealed partial class NativeImportTests
 
     private static readonly Import[] All = [.. Tree.Files("src", "*.cs").SelectMany(ImportsOf)];
 
-    private static IEnumerable<Import> Required => All.Where(static i => i.Library != "kernel32").Except(Optional);
+    private static IEnumerable<Import> Required =>
+        All.Where(static i => i.Library is not ("kernel32" or "ucrtbase")).Except(Optional);
 
     [Fact]
     public void EachImport_IsOfALibraryThatEverySystemHas()
     {
-        Assert.All(All, static import => Assert.Contains(import.Library, (string[])["libc", "librt.so.1", "kernel32"]));
+        Assert.All(All, static import =>
+            Assert.Contains(import.Library, (string[])["libc", "librt.so.1", "kernel32", "ucrtbase"])
+        );
         Assert.All(Optional, static import => Assert.Contains(import, All));
     }
 

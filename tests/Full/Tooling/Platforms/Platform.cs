@@ -12,6 +12,14 @@ public abstract class Platform(string runtime, bool precompiles = false) : IAsyn
 
     protected string Published { get; private set; } = "";
 
+    public string Runtime => runtime;
+
+    /// <summary>Its installation of .NET. On Linux, a host that has this folder in its PATH is of this platform.</summary>
+    public string Installation => Folder["dotnet"];
+
+    /// <summary>The words that run its <c>dotnet</c>.</summary>
+    protected virtual string[] DotNet => [$"{Installation}/dotnet"];
+
     /// <summary>The environment variables of all its programs.</summary>
     protected Dictionary<string, string> Variables { get; } = [];
 
@@ -19,7 +27,23 @@ public abstract class Platform(string runtime, bool precompiles = false) : IAsyn
     {
         Published = await Programs.PublishAsync(Folder.Path, runtime, precompiles);
         await PrepareAsync();
+        await InstallAsync();
     }
+
+    /// <summary>Runs a program that needs an installed runtime, with this platform's.</summary>
+    public async Task<(int Code, string Text)> RunInstalledAsync(
+        TempFolder here,
+        string assembly,
+        params string[] arguments
+    )
+    {
+        await using ChildProcess child = Start(here, [.. DotNet, "exec", assembly, .. arguments]);
+        return await EndAsync(child);
+    }
+
+    /// <summary>Builds Published/Mixed.cs, for all platforms or only for this one.</summary>
+    public virtual Task<string> BuildMixedAsync(bool isPortable = true) =>
+        Programs.BuildMixedAsync(Folder[$"mixed-{isPortable}"], isPortable ? "" : runtime);
 
     public virtual ValueTask DisposeAsync()
     {
@@ -29,13 +53,17 @@ public abstract class Platform(string runtime, bool precompiles = false) : IAsyn
     }
 
     /// <summary>Starts one of the programs in a folder. It logs to standard error.</summary>
-    public ChildProcess Start(TempFolder here, string program, string[] arguments)
+    public ChildProcess Start(TempFolder here, string program, string[] arguments) =>
+        Start(here, [.. CommandOf(here, program), .. arguments]);
+
+    private ChildProcess Start(TempFolder here, string[] words)
     {
-        string[] words = CommandOf(here, program);
-        return ChildProcess.Start(words[0], [.. words[1..], .. arguments], info =>
+        return ChildProcess.Start(words[0], words[1..], info =>
         {
             SetVariables(info);
-            info.WorkingDirectory = here.Path;
+            info.WorkingDirectory = info.Environment["HOME"] = here.Path;
+            info.Environment["PATH"] = $"{Installation}:{info.Environment["PATH"]}";
+            info.Environment.Remove("XDG_CACHE_HOME");
             info.Environment["Logging__Console__LogToStandardErrorThreshold"] = "Trace";
             info.Environment.Remove("SHELL");
         });
@@ -46,6 +74,11 @@ public abstract class Platform(string runtime, bool precompiles = false) : IAsyn
     public async Task<(int Code, string Text)> RunAsync(TempFolder here, string program, params string[] arguments)
     {
         await using ChildProcess child = Start(here, program, arguments);
+        return await EndAsync(child);
+    }
+
+    private static async Task<(int Code, string Text)> EndAsync(ChildProcess child)
+    {
         (int code, string output, string errors) = await child.EndAsync();
         return (code, (output + errors).ReplaceLineEndings("\n"));
     }
@@ -57,6 +90,51 @@ public abstract class Platform(string runtime, bool precompiles = false) : IAsyn
     }
 
     protected abstract Task PrepareAsync();
+
+    /// <summary>
+    /// Adds <c>dotnet</c> to the installation. NuGet lacks it, so a script runs a launcher beside the assembly.
+    /// </summary>
+    protected virtual async Task AddDotNetAsync()
+    {
+        // This also puts what the loader needs into the folder.
+        string[] emulator = CommandOf(Folder, "")[..^1];
+        string dotNet = $"""
+            name=$(basename "$2" .dll)
+            launcher=$(dirname "$2")/$name.{runtime}
+            shift 2
+            [ -e "$launcher" ] || ! cp "{Published}/$name" "$launcher.$$" || mv -n "$launcher.$$" "$launcher"
+            cp -Pn {Folder.Path}/ld-* . 2>/dev/null
+            export {string.Join(' ', Variables.Select(static v => $"{v.Key}={v.Value}"))}
+            exec {string.Join(' ', emulator)} "$launcher" "$@"
+            """;
+        await WriteScriptAsync("dotnet", dotNet);
+        await WriteScriptAsync("uname", runtime == "linux-arm64" ? "echo Linux aarch64" : "echo Linux x86_64");
+
+        async Task WriteScriptAsync(string name, string text)
+        {
+            const string Write = """printf '#!/bin/sh\n%s\n' "$1" >"$0" && chmod +x "$0" """;
+            Assert.Equal((0, "", ""), await ChildProcess.RunAsync("sh", "-c", Write, $"{Installation}/{name}", text));
+        }
+    }
+
+    /// <summary>Lays the runtime packs out as an installer would.</summary>
+    private async Task InstallAsync()
+    {
+        string version = Environment.Version.ToString();
+        foreach (string framework in (string[])["Microsoft.NETCore.App", "Microsoft.AspNetCore.App"])
+        {
+            string pack = await Fetched.NuGetAsync($"{framework}.Runtime.{runtime}/{version}");
+            foreach (string file in Directory.GetFiles($"{pack}/runtimes", "*", SearchOption.AllDirectories))
+            {
+                string name = Path.GetFileName(file);
+                string part = name.Contains("hostfxr", StringComparison.Ordinal) ? "host/fxr" : $"shared/{framework}";
+                File.Copy(file, $"{Directory.CreateDirectory($"{Installation}/{part}/{version}").FullName}/{name}");
+            }
+        }
+
+        Variables["DOTNET_ROOT"] = Variables["DOTNET_ROOT_X64"] = Installation;
+        await AddDotNetAsync();
+    }
 
     /// <summary>Returns the words that run a program in a folder.</summary>
     protected abstract string[] CommandOf(TempFolder here, string program);
@@ -150,11 +228,23 @@ public sealed class Arm64() : Platform("linux-arm64", precompiles: true)
 
 /// <summary>
 /// Windows on x64, as Wine imitates it. That has no ECDSA keys, so there is no TLS, and nodes get a stand-in for their
-/// keys. Nothing else is replaced.
+/// keys. Nothing else of Paxtor is replaced.
 /// </summary>
 public sealed class Wine() : Platform("win-x64")
 {
+    private static readonly string[] WithKeys = ["Paxtor.Transport", "Paxtor.Quorum"];
+
     private ChildProcess? server;
+
+    protected override string[] DotNet => ["wine", $"{Installation}/dotnet.exe"];
+
+    public override async Task<string> BuildMixedAsync(bool isPortable = true)
+    {
+        string program = await base.BuildMixedAsync(isPortable);
+        foreach (string library in WithKeys)
+            File.Copy($"{Published}/{library}.dll", $"{Path.GetDirectoryName(program)}/{library}.dll", overwrite: true);
+        return program;
+    }
 
     public override async ValueTask DisposeAsync()
     {
@@ -171,10 +261,7 @@ public sealed class Wine() : Platform("win-x64")
 
     protected override async Task PrepareAsync()
     {
-        await Task.WhenAll(
-            Programs.ReplaceKeysAsync(Folder.Path, "Paxtor.Transport"),
-            Programs.ReplaceKeysAsync(Folder.Path, "Paxtor.Quorum")
-        );
+        await Task.WhenAll(WithKeys.Select(library => Programs.ReplaceKeysAsync(Folder.Path, library)));
         Variables["WINEPREFIX"] = Directory.CreateDirectory(Folder["wine"]).FullName;
         // Its debugger would print to the output of a program that crashes.
         Variables["WINEDLLOVERRIDES"] = "winedbg.exe=";
@@ -187,6 +274,12 @@ public sealed class Wine() : Platform("win-x64")
             "exec >/dev/null 2>&1; WINEDLLOVERRIDES='mscoree=;mshtml=' wineboot -i && wine winecfg -v win10";
         await using ChildProcess boot = ChildProcess.Start("sh", ["-c", Boot], SetVariables);
         Assert.Equal(0, await boot.ExitAsync());
+    }
+
+    protected override async Task AddDotNetAsync()
+    {
+        string package = await Fetched.CondaAsync("--platform", "win-64", "dotnet-runtime=10");
+        File.Copy(Path.GetFullPath("../dotnet/dotnet.exe", package), $"{Installation}/dotnet.exe");
     }
 
     protected override string[] CommandOf(TempFolder here, string program) => ["wine", $"{Published}/{program}.exe"];

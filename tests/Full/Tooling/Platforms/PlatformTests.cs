@@ -76,6 +76,51 @@ public abstract class PlatformTests(Platform platform) : IDisposable
     }
 
     [Fact]
+    public async Task ReadmePool_Computes()
+    {
+        (int code, string text) = await platform.RunAsync(Here, "Pool");
+
+        Assert.True(code == 0 && text.Contains("Fibonacci(39) is 63245986, from pool", StringComparison.Ordinal), text);
+        Assert.DoesNotContain("master", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Pool_UsesALinuxHost_WithItsOwnLibraries()
+    {
+        await using Sshd sshd = await Sshd.StartAsync();
+        // As Notepad saves it.
+        await File.WriteAllTextAsync(Here[".hosts.paxtor.txt"], $"\uFEFFlocalhost\r\n{Sshd.HostA} 2\r\n");
+        string program = await platform.BuildMixedAsync();
+
+        (int code, string text) = await platform.RunInstalledAsync(
+            Here,
+            program,
+            ["127.0.0.1", .. SshTo(sshd, program)]
+        );
+
+        Assert.True(code == 0, text);
+        Assert.Equal($"pool@127.0.0.1 runs {platform.Runtime}\npool@{Sshd.HostA} runs linux-x64\n", text);
+    }
+
+    [Fact]
+    public async Task Pool_OfAProgramForThisPlatformOnly_ReportsTheOtherHost()
+    {
+        await using Sshd sshd = await Sshd.StartAsync();
+        await File.WriteAllTextAsync(Here[".hosts.paxtor"], $"localhost\n{Sshd.HostA}");
+        string program = await platform.BuildMixedAsync(isPortable: false);
+
+        (int code, string text) = await platform.RunInstalledAsync(
+            Here,
+            program,
+            ["127.0.0.1", .. SshTo(sshd, program)]
+        );
+
+        Assert.True(code == 0, text);
+        Assert.Matches($"^{Sshd.HostA} failed: .*linux-x64. Build or publish the program without a runtime", text);
+        Assert.EndsWith($"\npool@127.0.0.1 runs {platform.Runtime}\n", text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task FencedFile_IsReplaced_ExceptWithAStaleToken()
     {
         await File.WriteAllTextAsync(Here["shared"], "old", TestContext.Current.CancellationToken);
@@ -86,6 +131,10 @@ public abstract class PlatformTests(Platform platform) : IDisposable
         Assert.StartsWith("StaleTokenException", refusal, StringComparison.Ordinal);
         Assert.Equal("new", await File.ReadAllTextAsync(Here["shared"], TestContext.Current.CancellationToken));
     }
+
+    /// <summary>Returns the remote shell of Published/Mixed.cs, and its arguments.</summary>
+    protected virtual string[] SshTo(Sshd sshd, string program) =>
+        ["env", "-u", "LD_LIBRARY_PATH", "ssh", .. sshd.Arguments];
 
     /// <summary>Runs the README's cart on three voters, kills the one that hosts it, and starts that again.</summary>
     /// <param name="settings">More settings of the voters.</param>

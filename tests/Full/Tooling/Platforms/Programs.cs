@@ -18,23 +18,23 @@ internal static class Programs
         ["Job"] = "AddClusterSingleton",
         ["Cart"] = "AddProcess",
         ["Queue"] = "AddJobQueue",
+        ["Pool"] = "WorkerPool",
     };
 
     /// <summary>The folder of the command as it was built for this machine, with all of Paxtor's assemblies.</summary>
     public static string Built { get; } = $"{Tree.Root}/src/Paxtor.Cli/bin/Release/net10.0";
 
-    public static IEnumerable<string> All => [.. Readme.Keys, Command, "Checks"];
+    public static IEnumerable<string> All => [.. Readme.Keys, Command, "Checks", "Mixed", "Paxtor.Worker"];
 
     /// <summary>Publishes into <c>programs</c> below a folder, and returns that.</summary>
     public static async Task<string> PublishAsync(string folder, string runtime, bool precompiles)
     {
         CodeBlock[] blocks = [.. Page.Read("README.md").Blocks.Where(static b => b.Language == "csharp")];
-        // Pool workers need an installed runtime of their platform.
-        Assert.Equal(Readme.Count, blocks.Count(static b => !b.Code.Contains("WorkerPool", StringComparison.Ordinal)));
+        Assert.Equal(Readme.Count, blocks.Length);
         foreach ((string name, string word) in Readme)
         {
             string code = blocks.Single(b => b.Code.Contains(word, StringComparison.Ordinal)).Code;
-            WriteProject(folder, name, code.Replace("#:project", "//", StringComparison.Ordinal), "");
+            WriteProject(folder, name, code.Replace("#:", "//", StringComparison.Ordinal), "");
         }
 
         WriteProject(
@@ -43,16 +43,44 @@ internal static class Programs
             Tree.Read("tests/Full/Tooling/Platforms/Published/Checks.cs"),
             """<ItemGroup><ProjectReference Include="../*/*.csproj" Exclude="../Checks/*" /></ItemGroup>""",
             $"<RuntimeIdentifier>{runtime}</RuntimeIdentifier><SelfContained>true</SelfContained>"
+                + "<GenerateDependencyFile>true</GenerateDependencyFile>"
                 + $"<PublishReadyToRun>{precompiles}</PublishReadyToRun>"
         );
         string programs = $"{folder}/programs";
         await DotNetAsync("publish", $"{folder}/Checks", "-o", programs);
-        foreach (string name in Readme.Keys.Append(Command))
+        foreach (string name in All.Where(static n => n != "Checks"))
             AddLauncher(programs, name, runtime.StartsWith("win", StringComparison.Ordinal) ? ".exe" : "");
         return programs;
     }
 
-    /// <summary>Replaces a published library by a build in which Published/StandInKey.cs makes the keys.</summary>
+    /// <summary>Builds Published/Mixed.cs below a folder, and returns its assembly.</summary>
+    /// <param name="folder">The folder.</param>
+    /// <param name="runtime">The only platform that it is for. Empty for all.</param>
+    public static async Task<string> BuildMixedAsync(string folder, string runtime)
+    {
+        WriteProject(
+            folder,
+            "Mixed",
+            Tree.Read("tests/Full/Tooling/Platforms/Published/Mixed.cs"),
+            $"""
+            <ItemGroup>
+              <Compile Include="{Tree.Root}/tests/Workers/PoolApp/Tours/*.cs" />
+              <PackageReference Include="Microsoft.Data.Sqlite" Version="10.0.14" />
+              <PackageReference Include="SSH.NET" Version="2026.0.1" />
+              <PackageReference Include="System.IO.Ports" Version="10.0.14" />
+            </ItemGroup>
+            """,
+            $"<RuntimeIdentifier>{runtime}</RuntimeIdentifier><GenerateDependencyFile>true</GenerateDependencyFile>"
+                + "<InvariantGlobalization>true</InvariantGlobalization><UseAppHost>false</UseAppHost>"
+        );
+        await DotNetAsync("build", $"{folder}/Mixed", "-o", $"{folder}/built");
+        return $"{folder}/built/Mixed.dll";
+    }
+
+    /// <summary>
+    /// Replaces a published library by a build in which Published/StandInKey.cs makes the keys, and a secret is proven
+    /// without TLS.
+    /// </summary>
     public static async Task ReplaceKeysAsync(string folder, string library)
     {
         WriteProject(
@@ -73,11 +101,13 @@ internal static class Programs
         foreach ((int i, string file) in Tree.Files($"src/{library}", "*.cs").Index())
             await File.WriteAllTextAsync(
                 $"{folder}/{library}/{i}.cs",
-                (await File.ReadAllTextAsync(file)).Replace(
-                    "ECDsa.Create(",
-                    "StandInKey.Create(",
-                    StringComparison.Ordinal
-                )
+                (await File.ReadAllTextAsync(file))
+                    .Replace("ECDsa.Create(", "StandInKey.Create(", StringComparison.Ordinal)
+                    .Replace(
+                        "new SecretSecurity(secrets)",
+                        "new LoopbackSecurity(secrets[^1])",
+                        StringComparison.Ordinal
+                    )
             );
         await DotNetAsync("build", $"{folder}/{library}", "-c", "Release");
         File.Copy(
@@ -103,6 +133,7 @@ internal static class Programs
         File.Copy($"{programs}/Checks{extension}", $"{programs}/{name}{extension}", overwrite: true);
         Patch($"{programs}/{name}{extension}", "Checks.dll", $"{name}.dll");
         File.Copy($"{programs}/Checks.runtimeconfig.json", $"{programs}/{name}.runtimeconfig.json", overwrite: true);
+        File.Copy($"{programs}/Checks.deps.json", $"{programs}/{name}.deps.json", overwrite: true);
     }
 
     private static void WriteProject(string folder, string name, string code, string items, string properties = "")

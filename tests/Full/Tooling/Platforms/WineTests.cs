@@ -30,16 +30,27 @@ public sealed class WineTests(Wine platform) : PlatformTests(platform), IClassFi
     }
 
     [Fact]
-    public async Task Pool_SaysWhatItNeeds()
+    public async Task Pool_PassesTheLocalTour()
     {
-        (_, string text) = await Platform.RunAsync(Here, "Checks", "pool");
+        (int code, string text) = await Platform.RunInstalledAsync(
+            Here,
+            await Platform.BuildMixedAsync(),
+            "local-tour"
+        );
 
-        Assert.StartsWith("No worker can run on this machine", text, StringComparison.Ordinal);
-        Assert.Contains("Windows Subsystem for Linux", text, StringComparison.Ordinal);
+        Assert.True((code, text) == (0, "passed\n"), text);
+    }
+
+    [Fact]
+    [Trait("Run", "Alone")]
+    public async Task Demo_RunsThePool_AndPasses()
+    {
+        (int code, string text) = await Platform.RunAsync(Here, Programs.Command, "demo");
+
+        Assert.True(code == 0 && text.Contains("the total is exact", StringComparison.Ordinal), text);
     }
 
     [Theory]
-    [InlineData(1, "workers require Linux or macOS", "pool", "start", "--host", "localhost")]
     [InlineData(78, "Commands require Linux", "pool", "map", "echo", ":::", "a")]
     [InlineData(127, "cmd /c LINE", "pool", "run", "-S", ":", "echo a")]
     [InlineData(127, "cmd /c LINE", "lock", "--quorum", "single", "key", "-c", "echo a")]
@@ -49,4 +60,14 @@ public sealed class WineTests(Wine platform) : PlatformTests(platform), IClassFi
 
         Assert.True(code == expected && text.Contains(message, StringComparison.Ordinal), $"{code}: {text}");
     }
+
+    protected override string[] SshTo(Sshd sshd, string program) =>
+        [
+            $"Z:{Platform.Installation}/dotnet.exe",
+            program,
+            "client",
+            $"{sshd.Port}",
+            Environment.UserName,
+            sshd.KeyFile,
+        ];
 }

@@ -12,54 +12,33 @@ public sealed class WithoutShellTests : IDisposable
     public void Dispose() => home.Dispose();
 
     [Theory]
-    [InlineData(1, "started by sh, which is not in PATH", "pool", "start", "--host", "localhost")]
-    // This one hears it from the report of a WorkerPool that has started.
-    [InlineData(78, "localhost was skipped: No worker can run", "pool", "run", "--host", "localhost", "true")]
-    [InlineData(127, "needs the shell sh", "pool", "run", "-S", ":", "echo a")]
-    public async Task Pool_SaysSoAtOnce_WithTheRemedy(int expected, string cause, params string[] arguments)
+    [InlineData(0, "a b", "pool", "run", "--host", "localhost", "/bin/echo", "a", "b")]
+    [InlineData(127, Remedy, "pool", "run", "-S", ":", "echo a")]
+    public async Task Pool_RunsAProgram_ButNoCommandLine(int expected, string text, params string[] arguments)
     {
-        (int code, _, string errors) = await RunAsync(Command, arguments);
+        (int code, string output, string errors) = await RunAsync(Command, arguments);
 
-        Assert.Equal(expected, code);
-        Assert.Contains(cause, errors, StringComparison.Ordinal);
-        Assert.Contains(Remedy, errors, StringComparison.Ordinal);
-        Assert.Empty(Directory.GetFileSystemEntries(home.Path));
-    }
-
-    [Fact]
-    public async Task Pool_SkipsThisMachine_AndUsesAnotherHost()
-    {
-        string ssh = $"""
-            #!/bin/sh
-            for last; do :; done
-            PATH='{Environment.GetEnvironmentVariable("PATH")}' exec /bin/sh -c "$last"
-            """;
-        await ChildProcess.RunAsync("sh", "-c", "printf '%s\\n' \"$1\" >\"$0\" && chmod +x \"$0\"", home["ssh"], ssh);
-
-        (int code, string output, string errors) = await RunAsync(
-            Command,
-            ["pool", "run", "--host", "localhost", "--host", "127.0.0.2", "--master-host", "127.0.0.1", "echo a"]
+        Assert.True(
+            code == expected && (output + errors).Contains(text, StringComparison.Ordinal),
+            $"{code}: {output}{errors}"
         );
-
-        Assert.True((code, output) == (0, "a\n"), $"{code}: {output}{errors}");
-        Assert.Contains("localhost was skipped: No worker can run on this machine", errors, StringComparison.Ordinal);
-        Assert.Contains(Remedy, errors, StringComparison.Ordinal);
     }
 
     [Fact]
     [Trait("Run", "Long")]
     [Trait("Run", "Alone")]
-    public async Task Demo_SkipsThePool_AndPasses()
+    public async Task Demo_RunsThePool_AndPasses()
     {
         (int code, string output, string errors) = await RunAsync(Command, ["demo"]);
 
         Assert.True(code == 0, $"{code}: {output}{errors}");
-        Assert.Matches($@"Worker pool: .*\n  Skipped\. .*{Remedy}.*\nAll checks passed", output);
+        Assert.Contains("the total is exact", output, StringComparison.Ordinal);
     }
 
     [Theory]
     [InlineData(127, Remedy, "lock", "--quorum", "single", "key", "-c", "echo a")]
     [InlineData(78, Remedy, "pool", "map", "-S", ":", "echo", ":::", "a")]
+    [InlineData(0, "Usage", "pool", "run", "--host", "localhost", "--", "/usr/sbin/chroot", "--help")]
     [InlineData(0, "echo a", "pool", "map", "-S", ":", "--dry-run", "echo", ":::", "a")]
     public async Task Command_IsRefusedOnlyIfItNeedsBinSh(int expected, string text, params string[] arguments)
     {

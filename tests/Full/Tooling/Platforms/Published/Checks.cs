@@ -19,10 +19,6 @@ switch (args)
         }
 
         break;
-    case ["pool"]:
-        await using (WorkerPool pool = await WorkerPool.StartAsync(new() { Hosts = [new PoolHost("localhost")] }))
-            Console.WriteLine(pool.Report.Failures is [var failure] ? failure.Reason : $"{pool.Report}");
-        break;
     default:
         throw new ArgumentException($"There is no check '{string.Join(' ', args)}'.");
 }

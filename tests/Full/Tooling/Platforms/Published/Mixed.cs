@@ -1,0 +1,52 @@
+// A portable web application with a pool. It also has PoolApp's tours.
+using System.IO.Ports;
+using System.Runtime.InteropServices;
+using Microsoft.AspNetCore.WebUtilities;
+using Microsoft.Data.Sqlite;
+using Paxtor;
+using PoolApp;
+using Renci.SshNet;
+
+// Stands in for ssh.exe, which Wine lacks.
+if (args is ["client", string port, string user, string key, string host, string line])
+{
+    using SshClient client = new(host, int.Parse(port), user, new PrivateKeyFile(key));
+    client.Connect();
+    using SshCommand command = client.CreateCommand(line);
+    Task running = command.ExecuteAsync();
+    Task printing = Task.Run(() => command.OutputStream.CopyTo(Console.OpenStandardOutput()));
+    _ = Task.Run(() =>
+    {
+        using Stream input = command.CreateInputStream();
+        Console.OpenStandardInput().CopyTo(input);
+    });
+    await Task.WhenAll(running, printing);
+    Console.Error.Write(command.Error);
+    return command.ExitStatus ?? 255;
+}
+
+if (await Tour.TryRunAsync(args))
+    return 0;
+
+await using WorkerPool pool = await RemoteTour.StartAsync(args);
+await RemoteTour.UseAsync(pool, pool.Report.Started);
+foreach (string worker in pool.Report.Started)
+    Console.WriteLine($"{worker} runs {await pool.RunAsync(() => Libraries.Use(), new JobOptions { Node = worker })}");
+return 0;
+
+internal static class Libraries
+{
+    public static string Use()
+    {
+        // A native library for each platform.
+        using SqliteConnection connection = new("Data Source=:memory:");
+        connection.Open();
+        using SqliteCommand command = new("select 6 * 7", connection);
+        Tour.Expect(42L, command.ExecuteScalar());
+        // An assembly for Windows, one for Unix, and one for all others. A wrong one throws.
+        _ = SerialPort.GetPortNames();
+        // An assembly that is precompiled for the master.
+        Tour.Expect("/?a=b", QueryHelpers.AddQueryString("/", "a", "b"));
+        return RuntimeInformation.RuntimeIdentifier;
+    }
+}
