@@ -40,6 +40,9 @@ internal static class DemoCommand
             bool isGiven = given is not null || CommandSettings.PostgresConnection.IsInEnvironment;
             if (result.GetValue(open) && !Running.AspNetCore.IsPresent)
                 return await Running.AspNetCore.RunAgainAsync().ConfigureAwait(false);
+            // Its code page lacks the check marks. This encoding, unlike UTF-8, leaves the user's console as it is.
+            if (OperatingSystem.IsWindows() && !Console.IsOutputRedirected && !Console.IsErrorRedirected)
+                Console.OutputEncoding = System.Text.Encoding.Unicode;
             bool color = !Console.IsOutputRedirected && Environment.GetEnvironmentVariable("NO_COLOR") is null or "";
             Narrator narrator = new(Console.Out, color, result.GetValue(verbose));
             using EventStream events = new();

@@ -1,3 +1,5 @@
+using Paxtor.Foundation.Unix;
+
 namespace Paxtor.Cli.Demo;
 
 /// <summary>The sizes of the demo.</summary>

@@ -494,6 +494,16 @@ public sealed class WorkerFaultTests
 
     [Fact]
     [Trait("Run", "Full")]
+    public async Task Start_WithADotNetThatLacksTheRuntime_NamesTheRemedy()
+    {
+        PoolOptions options = Options("noruntime", new WorkerProcesses(), 1);
+        options.DotNet = await ScriptAsync("lacking-dotnet", "shift\nexec dotnet exec --fx-version 99.0.0 \"$@\"\n");
+        await using WorkerPool pool = await WorkerPool.StartAsync(options);
+        Assert.Matches("no fitting runtime: install the .NET runtime 1", Assert.Single(pool.Report.Failures).Reason);
+    }
+
+    [Fact]
+    [Trait("Run", "Full")]
     public async Task Start_ThatHangs_IsGivenUp()
     {
         WorkerProcesses workers = new();

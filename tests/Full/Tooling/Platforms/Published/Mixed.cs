@@ -11,6 +11,10 @@ using Renci.SshNet;
 if (args is ["client", string port, string user, string key, string host, string line])
 {
     using SshClient client = new(host, int.Parse(port), user, new PrivateKeyFile(key));
+    // Wine has no elliptic curves.
+    var exchanges = client.ConnectionInfo.KeyExchangeAlgorithms;
+    foreach (string name in exchanges.Keys.Except(["diffie-hellman-group14-sha256"]).ToArray())
+        exchanges.Remove(name);
     client.Connect();
     using SshCommand command = client.CreateCommand(line);
     Task running = command.ExecuteAsync();
