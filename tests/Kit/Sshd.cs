@@ -37,7 +37,7 @@ public sealed class Sshd : IAsyncDisposable
     /// <summary>The private key of those who log in.</summary>
     public string KeyFile => folder["user_key"];
 
-    /// <param name="settingsOfB">Lines of sshd_config for the second host.</param>
+    /// <param name="settingsOfB">Lines of sshd_config for the second host, with ~ for its home.</param>
     /// <param name="hosts">The addresses of the two hosts, in place of the usual ones.</param>
     /// <param name="space">The network namespace that has them.</param>
     public static async Task<Sshd> StartAsync(string settingsOfB = "", string[]? hosts = null, string? space = null)
@@ -70,7 +70,7 @@ public sealed class Sshd : IAsyncDisposable
             LoginGraceTime 600
             SetEnv HOME={folder["home"]} DOTNET_TC_CallCounting=0 DOTNET_EnableWriteXorExecute=0
             Match LocalAddress {hosts[1]}
-            {settingsOfB}
+            {settingsOfB.Replace("~", folder["home"], StringComparison.Ordinal)}
 
             """
         );
@@ -121,7 +121,9 @@ public sealed class Sshd : IAsyncDisposable
             .. Directory
                 .EnumerateDirectories("/proc")
                 .Where(static d => char.IsAsciiDigit(Path.GetFileName(d)[0]))
-                .Where(d => Read(d).Contains($"ssh\0-T\0-F\0{Arguments[^1]}\0{next}", StringComparison.Ordinal))
+                .Where(d =>
+                    Read(d, "cmdline").Contains($"ssh\0-T\0-F\0{Arguments[^1]}\0{next}", StringComparison.Ordinal)
+                )
                 .Select(static d => Path.GetFileName(d)),
         ];
         Assert.NotEmpty(clients);
@@ -131,19 +133,15 @@ public sealed class Sshd : IAsyncDisposable
             ssh.Kill();
             await ssh.WaitForExitAsync();
         }
-
-        static string Read(string directory)
-        {
-            try
-            {
-                return File.ReadAllText(Path.Combine(directory, "cmdline"));
-            }
-            catch (IOException)
-            {
-                return "";
-            }
-        }
     }
+
+    /// <summary>Waits for the end of all that its sessions have started. A worker's shell writes files until then.</summary>
+    public Task WhenIdleAsync() =>
+        Wait.UntilAsync(() =>
+            !Directory
+                .EnumerateDirectories("/proc")
+                .Any(d => Read(d, "environ").Contains($"={RemoteHome}\0", StringComparison.Ordinal))
+        );
 
     /// <summary>Ends it with all its sessions.</summary>
     public async ValueTask DisposeAsync()
@@ -152,6 +150,18 @@ public sealed class Sshd : IAsyncDisposable
         await process.WaitForExitAsync();
         process.Dispose();
         folder.Dispose();
+    }
+
+    private static string Read(string process, string file)
+    {
+        try
+        {
+            return File.ReadAllText(Path.Combine(process, file));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
     }
 
     private static async Task RunAsync(string program, params string[] arguments)

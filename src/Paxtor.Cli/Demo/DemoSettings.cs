@@ -33,7 +33,8 @@ internal static class DemoSettings
     /// <summary>
     /// How long the demo waits for the witness of a process before it kills that process. There may be none.
     /// </summary>
-    public static TimeSpan WitnessTimeout { get; } = TimeSpan.FromSeconds(10);
+    public static TimeSpan WitnessTimeout { get; } =
+        OperatingSystem.IsLinux() && ProgramPath.Find("sh") is not null ? TimeSpan.FromSeconds(10) : TimeSpan.Zero;
 
     /// <summary>The demo fails if it takes longer.</summary>
     public static TimeSpan Limit { get; } = TimeSpan.FromSeconds(180);

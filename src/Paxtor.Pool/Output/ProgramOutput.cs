@@ -36,6 +36,8 @@ internal sealed class ProgramOutput
     /// <summary>Whether a thread may have read text that it has not sent yet.</summary>
     private volatile bool isSending;
 
+    private volatile bool isStopped;
+
     private ProgramOutput(PrintedText[] texts)
     {
         this.texts = texts;
@@ -159,6 +161,9 @@ internal sealed class ProgramOutput
         }
     }
 
+    /// <summary>Sends nothing more to jobs, because the worker's own last words follow. Never blocks.</summary>
+    public void Stop() => isStopped = true;
+
     private void Watch()
     {
         Send();
@@ -189,7 +194,7 @@ internal sealed class ProgramOutput
         {
             while (text.Read() is { Length: > 0 } more)
             {
-                if (output is not null)
+                if (output is not null && !isStopped)
                     output.Write(text.IsError, more);
                 else if (!text.IsError)
                     WriteToNode(new string(more));

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Unix;
 using Paxtor.Pool.Members;
+using Paxtor.Pool.Output;
 using Paxtor.Transport;
 
 namespace Paxtor.Pool.Workers;
@@ -159,10 +160,13 @@ internal sealed class MasterWatchdog : IDisposable
     }
 
     // Not by the console, whose lock a job may hold.
-    private static void Report(string reason) =>
+    private static void Report(string reason)
+    {
+        ProgramOutput.OfThisProcess?.Stop();
         WorkerStreams.WriteError(
             $"{TimeProvider.System.GetUtcNow():yyyy-MM-dd'T'HH:mm:ss.fff'Z'} {WorkerEnd.EndsItself}{reason}\n"
         );
+    }
 
     /// <summary>
     /// Completes when the master has replied for the first time. Only then may this node get jobs, because other nodes

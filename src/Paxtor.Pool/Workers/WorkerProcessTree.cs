@@ -50,9 +50,10 @@ internal static class WorkerProcessTree
     {
         try
         {
-            // Otherwise its shell kills the processes that have left its group.
+            // Otherwise its shell kills the processes that have left its group. The group dies at once, so that no job
+            // returns a result after its program was killed.
             if (WorkerStreams.OutputFile is not null)
-                Kill(Environment.GetEnvironmentVariable(Variable)!);
+                Kill(Environment.GetEnvironmentVariable(Variable)!, exceptGroup: Environment.ProcessId);
         }
         finally
         {
@@ -73,7 +74,7 @@ internal static class WorkerProcessTree
 
     /// <summary>Kills all of them but this process, until none is left that could start another.</summary>
     /// <returns>Whether none is left. False also if this is not known.</returns>
-    public static bool Kill(string id)
+    public static bool Kill(string id, int exceptGroup = 0)
     {
         if (!OperatingSystem.IsLinux())
             return false;
@@ -81,7 +82,7 @@ internal static class WorkerProcessTree
         for (bool found = true; found; )
         {
             found = false;
-            foreach (int process in Find(id))
+            foreach (int process in Find(id).Where(p => exceptGroup == 0 || Libc.GroupOf(p) != exceptGroup))
             {
                 found = true;
                 Posix.Kill(process);

@@ -29,7 +29,7 @@ public sealed class TunnelTests
         Assert.Equal(Used, await master.LineAsync());
 
         await master.KillAsync();
-        await Wait.ForAsync(() => ProcessesAsync(network, "hosts", "dotnet"), static left => left is []);
+        await sshd.WhenIdleAsync();
         await Wait.ForAsync(() => ProcessesAsync(network, "laptop", "ssh"), static left => left is []);
     }
 
@@ -47,6 +47,7 @@ public sealed class TunnelTests
         Assert.Matches($"^{Strict} failed: The worker cannot connect .*AllowTcpForwarding", await master.LineAsync());
         Assert.Equal((0, $"used pool@{Open} pool@localhost\n", ""), await master.EndAsync());
         Assert.Empty(await ProcessesAsync(network, "laptop", "ssh"));
+        await sshd.WhenIdleAsync();
     }
 
     [Theory]

@@ -33,7 +33,7 @@ public abstract class LinuxTests(Platform platform) : PlatformTests(platform)
     [Fact]
     public async Task Pool_OfAMasterOnThisMachine_UsesAHostOfThePlatform()
     {
-        await using Sshd sshd = await Sshd.StartAsync($"SetEnv HOME={Here.Path} PATH={Platform.Installation}:/usr/bin");
+        await using Sshd sshd = await Sshd.StartAsync($"SetEnv HOME=~ PATH={Platform.Installation}:/usr/bin");
         await File.WriteAllTextAsync(Here[".hosts.paxtor"], $"{Sshd.HostA}\n{Sshd.HostB}");
         string program = await Platform.BuildMixedAsync();
 
@@ -41,6 +41,7 @@ public abstract class LinuxTests(Platform platform) : PlatformTests(platform)
             "env",
             ["-C", Here.Path, "dotnet", program, "127.0.0.1", "ssh", .. sshd.Arguments]
         );
+        await sshd.WhenIdleAsync();
 
         Assert.True(code == 0, output + errors);
         Assert.Equal($"pool@{Sshd.HostA} runs linux-x64\npool@{Sshd.HostB} runs {Platform.Runtime}\n", output);

@@ -97,6 +97,7 @@ public abstract class PlatformTests(Platform platform) : IDisposable
             program,
             ["127.0.0.1", .. SshTo(sshd, program)]
         );
+        await sshd.WhenIdleAsync();
 
         Assert.True(code == 0, text);
         Assert.Equal($"pool@127.0.0.1 runs {platform.Runtime}\npool@{Sshd.HostA} runs linux-x64\n", text);
@@ -114,6 +115,7 @@ public abstract class PlatformTests(Platform platform) : IDisposable
             program,
             ["127.0.0.1", .. SshTo(sshd, program)]
         );
+        await sshd.WhenIdleAsync();
 
         Assert.True(code == 0, text);
         Assert.Matches($"^{Sshd.HostA} failed: .*linux-x64. Build or publish the program without a runtime", text);
