@@ -19,7 +19,7 @@ internal static class MakespanRows
         int each = Math.Max(1, run.Options.Rounds / JobSizes.All.Count);
         // These sequences measure one set of jobs whenever they are advanced.
         await using IAsyncEnumerator<MakespanRow> ours = MakespanMeasures
-            .RunAsync(each, run.Options.Warm / 3)
+            .RunAsync(each, run.Options.Warm)
             .GetAsyncEnumerator();
         await using IAsyncEnumerator<MakespanRow>? erlang = run.Has(Peer.Erlang)
             ? MakespanMeasures

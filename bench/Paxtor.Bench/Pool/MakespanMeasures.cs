@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Paxtor.Bench.Peers;
+using Paxtor.Bench.Reporting;
 using Paxtor.Placing;
 
 namespace Paxtor.Bench.Pool;
@@ -24,11 +25,12 @@ internal static class MakespanMeasures
             log
         );
         // Before the measurement, each worker gets the code, and all processes compile it.
-        long started = TimeProvider.System.GetTimestamp();
-        do
+        await WarmUp.RunAsync(warm, async time =>
         {
-            await MapAsync(pool, [.. Enumerable.Repeat(200, 300)]);
-        } while (TimeProvider.System.GetElapsedTime(started) < warm);
+            long started = TimeProvider.System.GetTimestamp();
+            while (TimeProvider.System.GetElapsedTime(started) < time)
+                await MapAsync(pool, [.. Enumerable.Repeat(200, 300)]);
+        });
         foreach (JobSizes sizes in JobSizes.All)
         {
             for (int round = 0; round < rounds; round++)
