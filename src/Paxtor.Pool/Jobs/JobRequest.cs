@@ -39,6 +39,9 @@ internal sealed class JobRequest : IBuiltInPayload<JobRequest>
     /// <summary>Whether the member may give the job back while it waits.</summary>
     public bool MayBeGivenBack { get; init; }
 
+    /// <summary>Whether a map has sent it ahead of a free slot, for <see cref="JobBatches"/>.</summary>
+    public bool IsBatched { get; init; }
+
     /// <summary>See <see cref="JobOptions.Timeout"/>.</summary>
     public TimeSpan? Timeout { get; init; }
 
@@ -82,6 +85,8 @@ internal sealed class JobRequest : IBuiltInPayload<JobRequest>
             writer.Write(JobRequestProto.IsAloneField, IsAlone);
         if (MayBeGivenBack)
             writer.Write(JobRequestProto.MayBeGivenBackField, MayBeGivenBack);
+        if (IsBatched)
+            writer.Write(JobRequestProto.IsBatchedField, IsBatched);
         if (Timeout is { } timeout)
             writer.Write(JobRequestProto.TimeoutField, timeout);
         if (Culture is not null)
@@ -104,6 +109,7 @@ internal sealed class JobRequest : IBuiltInPayload<JobRequest>
             Labels = labels.Split(',', StringSplitOptions.RemoveEmptyEntries),
             IsAlone = reader.Find<bool>(JobRequestProto.IsAloneField),
             MayBeGivenBack = reader.Find<bool>(JobRequestProto.MayBeGivenBackField),
+            IsBatched = reader.Find<bool>(JobRequestProto.IsBatchedField),
             Timeout = reader.Find<TimeSpan?>(JobRequestProto.TimeoutField),
             Culture = reader.Find<byte[]?>(JobRequestProto.CultureField) is { } culture ? JobCulture.Of(culture) : null,
         };

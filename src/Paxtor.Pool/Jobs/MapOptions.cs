@@ -8,7 +8,7 @@ public sealed record MapOptions : JobOptions
 
     /// <summary>
     /// The maximum number of jobs in flight, at least 1. The default is null, which allows as many as fit into the
-    /// members' slots, and a few more if jobs take only milliseconds.
+    /// members' slots, and up to 64 more for each member if jobs are short. A value also turns batches off.
     /// </summary>
     public int? MaxConcurrency { get; init; }
 

@@ -197,6 +197,8 @@ internal sealed partial class PoolNode : IAsyncDisposable
             options.EndsWithItsVoter = true;
             if (credentials.Limits.MasterFailover)
                 options.SessionTimeToLive = credentials.Limits.MasterSession;
+            else
+                options.Heartbeat = options.ElectionTimeout / 2; // Nobody hears it, and each wakes the thread pool.
         }
 
         if (role == PoolRole.Standby)

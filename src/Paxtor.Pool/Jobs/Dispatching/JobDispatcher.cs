@@ -217,7 +217,7 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
     {
         string node = placement.Node;
         PendingJob pending = new(Interlocked.Increment(ref lastNumber), job, tries.IsAlone);
-        JobRequest request = RequestOf(job, tries.Options, pending.Number, output, tries);
+        JobRequest request = RequestOf(job, tries.Options, pending.Number, output, tries, placement.IsBatched);
         Watch(node, pending);
         try
         {
@@ -449,7 +449,13 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
             ArgumentOutOfRangeException.ThrowIfLessThan(most, 1, nameof(options));
         JobTemplate<TIn> template = new(job, Serializer);
         using OutputTarget output = OutputFor(asked);
-        MapSlots slots = new(balancer, TimeProvider.System, asked.MaxConcurrency, asked.Node, asked.Processors);
+        MapSlots slots = new(balancer, TimeProvider.System, asked.MaxConcurrency, asked.Node, asked.Processors)
+        {
+            // Only jobs that can go to another member, and that run again if their batch is lost.
+            TakesBatches = asked is { Node: null, MaxConcurrency: null, RunAgainWhenLost: true, MaxAttempts: > 1 }
+                ? Placer.IsWorker
+                : null,
+        };
         foreach (string node in Placer.RefusingMembers(template.Method) ?? [])
             slots.Refuse(node);
         MapRun<TIn, TOut> run = new(this, template, inputs, asked, slots, output, log);
@@ -528,7 +534,8 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
         JobOptions options,
         long number,
         OutputTarget output,
-        JobTries? tries = null
+        JobTries? tries = null,
+        bool isBatched = false
     )
     {
         EncodedCall call = job.Method.Encode(job, Serializer);
@@ -549,6 +556,7 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
             Labels = options.Labels,
             IsAlone = tries is { IsAlone: true },
             MayBeGivenBack = tries is { MayBeGivenBack: true, IsAlone: false },
+            IsBatched = isBatched && tries is { Count: 1 },
             Timeout = options.Timeout,
             Culture = job.Culture,
         };

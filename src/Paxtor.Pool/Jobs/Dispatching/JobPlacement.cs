@@ -17,6 +17,9 @@ internal sealed class JobPlacement(string node, Placement? counted, LoadBalancer
 
     public string Node { get; } = node;
 
+    /// <inheritdoc cref="JobRequest.IsBatched"/>
+    public bool IsBatched { get; init; }
+
     /// <summary>The clock's timestamp of the choice. Null if the balancer gives no jobs to this member.</summary>
     public long? At => counted?.At;
 

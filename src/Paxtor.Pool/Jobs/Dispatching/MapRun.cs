@@ -181,6 +181,7 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
             if (waitsForReader || ending.IsCancellationRequested || failure is not null)
                 return pumping = false;
             slots.SendsAhead = results.HasRoomAhead(slots.Running, Volatile.Read(ref runningBytes));
+            slots.Unfinished = total - ended ?? 0;
             placement = Take(out item);
             if (placement is null && !BeginReading())
                 return pumping = false;
@@ -335,10 +336,9 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
                     refusal = why;
                     slots.Refuse(node);
                 }
-                else if (
-                    error is not JobGivenBackException
-                    && slots.Pause(node, jobs.Placer.ExpectsWorkers) is { } pause
-                )
+                else if (error is JobGivenBackException)
+                    slots.GaveBack(node);
+                else if (slots.Pause(node, jobs.Placer.ExpectsWorkers) is { } pause)
                     _ = ResumeAsync(node, pause);
                 if (slots.HasMembers() || jobs.Placer.ExpectsWorkers)
                 {

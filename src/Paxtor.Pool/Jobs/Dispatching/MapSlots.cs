@@ -8,6 +8,10 @@ namespace Paxtor.Pool.Jobs;
 /// idle while the next one travels: about <see cref="AheadMs"/> of work, and one more if jobs end as often as
 /// <see cref="OneAheadMs"/> says.
 /// </summary>
+/// <remarks>
+/// While many inputs are known to be left, workers get <see cref="JobBatches"/> of short jobs, which shrink towards the
+/// end (guided self-scheduling).
+/// </remarks>
 /// <param name="balancer">Knows the loads of the members.</param>
 /// <param name="time">The clock.</param>
 /// <param name="max">The maximum number of jobs that members have. Null for no limit.</param>
@@ -40,6 +44,13 @@ internal sealed class MapSlots(
     private readonly Dictionary<string, int> running = new(StringComparer.Ordinal);
     private readonly HashSet<string> refused = new(StringComparer.Ordinal);
 
+    /// <summary>Members that have given a job back, and have not finished one since.</summary>
+    private readonly HashSet<string> stuck = new(StringComparer.Ordinal);
+
+    /// <summary>The members that <see cref="TakesBatches"/> holds for.</summary>
+    private HashSet<string> batching = [];
+    private int allCores;
+
     /// <summary>
     /// Members that could not be reached: how often in a row, and whether they are paused until <see cref="Resume"/>.
     /// </summary>
@@ -54,6 +65,12 @@ internal sealed class MapSlots(
 
     /// <summary>Whether short jobs may be sent ahead.</summary>
     public bool SendsAhead { get; set; } = true;
+
+    /// <summary>Whether a member may get batches. Null for none.</summary>
+    public Func<string, bool>? TakesBatches { get; init; }
+
+    /// <summary>The number of inputs without a result. 0 if it is unknown.</summary>
+    public int Unfinished { get; set; }
 
     /// <summary>The number of jobs that members have.</summary>
     public int Running { get; private set; }
@@ -86,13 +103,16 @@ internal sealed class MapSlots(
     {
         // A member may have left since the members were read, so they are read again at once. If no other job runs,
         // nothing would call this method again.
-        for (int tries = 0; tries < 2 && Best(where) is { Node: var node }; tries++)
+        for (int tries = 0; tries < 2 && Best(where) is { Node: var node } member; tries++)
         {
             if (balancer.PlaceOn(node) is { } placement)
             {
                 running[node] = running.GetValueOrDefault(node) + 1;
                 Running++;
-                return new JobPlacement(node, placement, balancer);
+                return new JobPlacement(node, placement, balancer)
+                {
+                    IsBatched = Unfinished > 0 && batching.Contains(node) && running[node] > AtOnce(member),
+                };
             }
 
             read = false;
@@ -123,8 +143,7 @@ internal sealed class MapSlots(
                 continue;
             int cores = member.Report?.Cores ?? 1;
             int here = running.GetValueOrDefault(member.Node);
-            int atOnce = Math.Max(1, cores / processors);
-            if (here >= atOnce + Ahead(atOnce))
+            if (here >= AtOnce(member) + Ahead(member))
                 continue;
             // Jobs of other callers count as well.
             double load = Math.Max(here * (double)processors, member.Backlog ?? 0) / cores;
@@ -145,9 +164,13 @@ internal sealed class MapSlots(
         if (ran is not { } span)
             return;
         unreachable.Remove(node);
+        stuck.Remove(node);
         measured = Math.Min(measured + 1, AheadMax + 2);
         meanMs = meanMs == double.MaxValue ? span.TotalMilliseconds : (meanMs * 0.9) + (span.TotalMilliseconds * 0.1);
     }
+
+    /// <summary>Sends nothing ahead to a member whose jobs did not move.</summary>
+    public void GaveBack(string node) => stuck.Add(node);
 
     /// <summary>Excludes a member that does not run these jobs.</summary>
     public void Refuse(string node) => refused.Add(node);
@@ -176,13 +199,25 @@ internal sealed class MapSlots(
             unreachable[node] = state with { IsPaused = false };
     }
 
-    private int Ahead(int cores)
+    private int AtOnce(MemberLoadView member) => Math.Max(1, (member.Report?.Cores ?? 1) / processors);
+
+    private int Ahead(MemberLoadView member)
     {
-        if (measured == 0 || !SendsAhead)
+        if (measured == 0 || !SendsAhead || stuck.Contains(member.Node))
             return 0;
+        int cores = AtOnce(member);
         double aMs = cores / Math.Max(meanMs, 0.001);
+        int ahead = (int)Math.Min(AheadMax, AheadMs * aMs) + (OneAheadMs * aMs >= 1 ? 1 : 0);
+        double windowMs = JobBatches.Window.TotalMilliseconds;
+        if (meanMs < windowMs / 2 && batching.Contains(member.Node))
+        {
+            // One batch runs while the results of another travel. Half of the member's share stays here.
+            double batches = Math.Min(2 * windowMs * aMs, Unfinished / 2.0 * cores / allCores - cores);
+            ahead = Math.Max(ahead, (int)Math.Min(AheadMax, batches));
+        }
+
         // The shortest jobs end first, such as one that fails at once. So a few of them say little about the others.
-        return Math.Min(measured - 1, (int)Math.Min(AheadMax, AheadMs * aMs) + (OneAheadMs * aMs >= 1 ? 1 : 0));
+        return Math.Min(measured - 1, ahead);
     }
 
     private void Read()
@@ -191,5 +226,8 @@ internal sealed class MapSlots(
         if (read && time.GetElapsedTime(readAt, now) < Refresh)
             return;
         (read, readAt, members) = (true, now, balancer.Read());
+        allCores = members.Sum(AtOnce);
+        if (TakesBatches is not null)
+            batching = [.. members.Select(static m => m.Node).Where(TakesBatches)];
     }
 }

@@ -24,6 +24,7 @@ internal sealed partial class JobRunner : IAsyncDisposable
     private readonly WorkerServices services;
     private readonly ILogger log;
     private readonly JobEndings endings;
+    private readonly JobBatches batches;
     private bool hasWarnedOfPin;
 
     /// <param name="pool">The pool, as this member sees it.</param>
@@ -45,8 +46,9 @@ internal sealed partial class JobRunner : IAsyncDisposable
         );
         Queue = pool.Loads.Queue;
         endings = new JobEndings(localMember, GiveUpAsync, log);
-        Scheduler = new JobScheduler(resources.Slots) { Poll = endings.Check };
+        batches = new JobBatches(localMember.Time, ReportAsync);
         Slots = new JobSlots(resources, Queue, Begin);
+        Scheduler = new JobScheduler(resources.Slots) { Poll = Check };
     }
 
     public JobPool Pool { get; }
@@ -123,11 +125,22 @@ internal sealed partial class JobRunner : IAsyncDisposable
             ticket.Process!.Launch();
     }
 
+    private void Check()
+    {
+        endings.Check();
+        if (!batches.Check(Slots.Waiting))
+            return;
+        while (GiveBack(onlyBatched: true))
+        {
+            // They were sent ahead because jobs were short.
+        }
+    }
+
     /// <summary>Gives a job back that waits here, so that its caller gives it to another member.</summary>
     /// <returns>False if there is none.</returns>
-    public bool GiveBack()
+    public bool GiveBack(bool onlyBatched = false)
     {
-        if (Slots.WithdrawLast() is not { Process: { } process, Request: { } request })
+        if (Slots.WithdrawLast(onlyBatched) is not { Process: { } process, Request: { } request })
             return false;
         if (awaited.TryRemove((request.Origin, request.Number), out _))
         {
@@ -225,7 +238,7 @@ internal sealed partial class JobRunner : IAsyncDisposable
             {
                 outcome.Load = Queue.Report();
                 awaited.TryRemove((request.Origin, request.Number), out _);
-                await ReportAsync(request.Origin, outcome).ConfigureAwait(false);
+                await batches.ReportAsync(request, outcome, Slots.Waiting).ConfigureAwait(false);
                 // The reply shows that the result, which was sent before, is there.
                 if (isAlone)
                     await ResultsOf(request.Origin).Target.BeginsAloneAsync(request.Number).ConfigureAwait(false);

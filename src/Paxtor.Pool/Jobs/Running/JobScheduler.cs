@@ -26,7 +26,9 @@ internal sealed class JobScheduler : TaskScheduler, IOwnPlace, IDisposable
     private readonly List<Thread> threads = [];
     private readonly int threadsMax;
     private readonly Thread keeper;
-    private readonly ManualResetEventSlim end = new();
+
+    /// <summary>Without spinning, which would take a processor from the jobs at each poll.</summary>
+    private readonly ManualResetEventSlim end = new(initialState: false, spinCount: 0);
     private int idle;
     private int started;
     private long taken;

@@ -70,7 +70,7 @@ internal sealed class JobSlots(WorkerResources resources, RunQueueStatistics que
     }
 
     /// <summary>Takes the last job out of the line that another member may run. Null if there is none.</summary>
-    public JobTicket? WithdrawLast()
+    public JobTicket? WithdrawLast(bool onlyBatched = false)
     {
         JobTicket? last = null;
         lock (gate)
@@ -78,7 +78,8 @@ internal sealed class JobSlots(WorkerResources resources, RunQueueStatistics que
             (int, long) order = (int.MinValue, 0);
             foreach ((JobTicket ticket, (int, long) at) in waiting.UnorderedItems)
             {
-                if (ticket.Request.MayBeGivenBack && at.CompareTo(order) > 0)
+                bool mayGo = onlyBatched ? ticket.Request.IsBatched : ticket.Request.MayBeGivenBack;
+                if (mayGo && at.CompareTo(order) > 0)
                     (last, order) = (ticket, at);
             }
         }

@@ -1,0 +1,112 @@
+using Microsoft.Extensions.Time.Testing;
+using Paxtor.Pool.Jobs;
+using Paxtor.Pool.Load;
+
+namespace Paxtor.Pool.Tests.Jobs;
+
+/// <summary>Short jobs of a map travel together, and still do not wait for a long one.</summary>
+public sealed class BatchTests
+{
+    private readonly FakeTimeProvider time = new();
+    private readonly List<long> sent = [];
+    private readonly JobBatches batches;
+
+    public BatchTests() => batches = new(time, (_, outcome) =>
+        {
+            sent.Add(outcome.Number);
+            return Task.CompletedTask;
+        });
+
+    [Fact]
+    public async Task Map_WithEndlessJobsAmongShortOnes_ReturnsAllOthersFirst()
+    {
+        await using JobNetwork network = await JobNetwork.StartAsync(workers: 3, slots: [1, 1, 1, 1]);
+        using CancellationTokenSource limit = new(Wait.Limit);
+        HashSet<int> seen = [];
+
+        await foreach (
+            var each in network.Pool.MapAsync(Enumerable.Range(0, 1000), n => MostlyShortAsync(n), null, limit.Token)
+        )
+        {
+            Assert.True(seen.Add(each.Result));
+            Assert.Equal(1, each.Attempts);
+            if (seen.Count == 998)
+                Work.Gate(nameof(BatchTests)).SetResult("");
+        }
+
+        Assert.Equal(1000, seen.Count);
+    }
+
+    [Theory]
+    [InlineData(true, false, 0)]
+    [InlineData(true, true, 9)]
+    [InlineData(false, false, 9)]
+    public async Task Results_AreSentInOrder_WhenWorkRunsOutOrOneMustNotWait(bool isBatched, bool threw, int waiting)
+    {
+        Task held = Task.WhenAll(ReportAsync(1, waiting: 9), ReportAsync(2, waiting: 9));
+        Assert.Empty(sent);
+
+        await ReportAsync(3, waiting, isBatched, threw);
+
+        Assert.Equal([1, 2, 3], sent);
+        await held.WaitAsync(Wait.Limit);
+    }
+
+    [Fact]
+    public void BehindALongJob_ResultsAreSent_AndJobsGoBack()
+    {
+        _ = ReportAsync(1, waiting: 9);
+        time.Advance(JobBatches.Window / 2);
+        Assert.Equal((false, 0), (batches.Check(waiting: 9), sent.Count));
+
+        time.Advance(JobBatches.Window / 2);
+
+        Assert.Equal((true, 1), (batches.Check(waiting: 9), sent.Count));
+    }
+
+    [Theory]
+    [InlineData("worker", 50, 1000, 10)]
+    [InlineData("worker", 50, 8, 3)]
+    [InlineData("worker", 50, 0, 0)]
+    [InlineData("worker", 200, 1000, 0)]
+    [InlineData("attached", 50, 1000, 0)]
+    public void Batch_IsOfShortJobsOnAWorker_AndShrinksAtTheEnd(string member, int milliseconds, int left, int ahead)
+    {
+        LoadBalancer balancer = new(time, new Random(1));
+        balancer.SetMembers([member]);
+        MapSlots slots = new(balancer, time, null) { TakesBatches = static m => m == "worker", Unfinished = left };
+        for (int i = 0; i < 20; i++)
+            slots.Return(slots.Take()!.Node, TimeSpan.FromMilliseconds(milliseconds));
+
+        Assert.False(slots.Take()!.IsBatched);
+        for (int i = 0; i < ahead; i++)
+            Assert.True(slots.Take()!.IsBatched);
+        Assert.Null(slots.Take());
+
+        // A member that is stuck gets work only for a free slot.
+        slots.Return(member, null);
+        slots.GaveBack(member);
+        Assert.Equal(ahead == 0, slots.HasFree());
+    }
+
+    public static async Task<int> MostlyShortAsync(int number)
+    {
+        if (number is 300 or 600)
+            await Work.Gate(nameof(BatchTests)).Task;
+        return number;
+    }
+
+    private Task ReportAsync(long number, int waiting, bool isBatched = true, bool threw = false)
+    {
+        JobRequest request = new()
+        {
+            Origin = "m",
+            OutputNode = "m",
+            Call = default,
+            Number = number,
+            IsBatched = isBatched,
+        };
+        JobOutcomeKind kind = threw ? JobOutcomeKind.Threw : JobOutcomeKind.Returned;
+        return batches.ReportAsync(request, new JobOutcome(request, kind, default), waiting);
+    }
+}
