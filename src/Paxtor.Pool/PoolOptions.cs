@@ -28,7 +28,8 @@ public sealed class PoolOptions
 
     /// <summary>
     /// The path of the file that lists the worker hosts. The default is the first <c>.hosts.paxtor</c> or
-    /// <c>.hosts.erlang</c> in the working directory, the home directory or the program's directory.
+    /// <c>.hosts.erlang</c> in the working directory, the home directory or the program's directory, and otherwise
+    /// Notepad's <c>.hosts.paxtor.txt</c>.
     /// </summary>
     /// <remarks>
     /// <para>Each line has a host and optionally its slots and other resources, such as
@@ -92,7 +93,8 @@ public sealed class PoolOptions
     /// usual install locations.
     /// </summary>
     /// <remarks>
-    /// Workers need an installed runtime even if the program is self-contained, including those on this machine.
+    /// Workers need an installed runtime even if the program is self-contained, including those on this machine. If
+    /// only the remote hosts of a pool have this path, its local workers use the default.
     /// </remarks>
     public string? DotNet { get; set; }
 
@@ -103,6 +105,10 @@ public sealed class PoolOptions
     /// <remarks>
     /// <para>Set it if you add remote hosts to a local pool later. A worker that cannot connect to the default name
     /// tries the address that its ssh connection comes from.</para>
+    /// <para>If a worker cannot connect, and the remote shell has <c>ssh</c> in its name, the master forwards its ports
+    /// to that host with <c>-R</c>. The workers behind a tunnel that breaks are lost and replaced. They reach workers
+    /// on other hosts only directly. With ssh's <c>ControlPersist</c>, the forwardings last as long as the shared
+    /// connection.</para>
     /// <para>If all workers are on this machine and neither this nor <see cref="Node"/> is set, members authenticate
     /// with the pool's secret but do not encrypt, since only root can read or change loopback traffic. Set it to
     /// <c>127.0.0.1</c> to use TLS there too.</para>
@@ -220,8 +226,9 @@ public sealed class PoolOptions
     /// <para>After this time, the job's child processes are killed. If that does not stop the job, its worker is
     /// drained and replaced. On the master and on attached nodes, only the token is cancelled: a job that ignores it
     /// keeps running and holds its slots.</para>
-    /// <para>A job's child processes are killed on Linux only. In a container that blocks the <c>personality</c> system
-    /// call, as Docker does by default, they are killed only if no other job is running on the worker.</para>
+    /// <para>A job's child processes are not killed on macOS until its worker exits. On Windows, and in a container
+    /// that blocks the <c>personality</c> system call, as Docker does by default, the same holds if another job is
+    /// running on the worker.</para>
     /// </remarks>
     public TimeSpan JobExitTimeout { get; set; } = TimeSpan.FromSeconds(5);
 }

@@ -77,13 +77,18 @@ public sealed partial class WorkerPool : JobPool, IAsyncDisposable
     /// <remarks>
     /// <para>The pool runs without the workers that failed, which <see cref="Report"/> lists. To return sooner, see
     /// <see cref="PoolOptions.WaitForAllWorkers"/>.</para>
-    /// <para>A host needs <c>sh</c>, <c>tar</c>, the master's .NET runtime version and, if remote, <c>ssh</c> access
-    /// without a prompt. The program is copied to <c>~/.cache/paxtor</c> there. All members must reach each other over
-    /// TCP. Workers on Windows and pools that mix platforms are not supported.</para>
+    /// <para>A host needs the master's .NET runtime version and, if remote, <c>sh</c>, <c>tar</c> and <c>ssh</c> access
+    /// without a prompt. The program is copied to <c>~/.cache/paxtor</c> there. Remote Windows hosts are not supported.
+    /// For the network, see <see cref="PoolOptions.Host"/>.</para>
+    /// <para>A worker on another platform gets the assemblies and native libraries that the program has for it. It does
+    /// not start if the program lacks them because of a runtime identifier, or for one Linux but not the other. Shared
+    /// frameworks such as ASP.NET Core come from the master, so their few parts for its own system do not work
+    /// elsewhere, such as <c>System.Security.Cryptography.Pkcs</c> from Windows.</para>
     /// <para>Workers get the <c>configProperties</c> of your <c>runtimeconfig.json</c>, except startup hooks, paths,
     /// app-local ICU, thread counts, and the GC's heap limits, counts and affinity. Repeat calls of
     /// <c>AppContext.SetSwitch</c> in a module initializer. Unless you set them, <c>System.Runtime.TieredPGO</c> is
-    /// false and <c>System.Runtime.TieredCompilation.CallCountThreshold</c> is 5000. Attached nodes keep their own
+    /// false, <c>System.Runtime.TieredCompilation.CallCountThreshold</c> is 5000, and
+    /// <c>System.Threading.ThreadPool.UnfairSemaphoreSpinLimit</c> is 0. Attached nodes keep their own
     /// settings.</para>
     /// <para>Publishing with trimming or Native AOT fails with PAXTORPOOL1; a program that starts no pool can set the
     /// MSBuild property <c>PaxtorStartsPool</c> to false.</para>

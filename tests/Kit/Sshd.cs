@@ -112,30 +112,34 @@ public sealed class Sshd : IAsyncDisposable
         return sshd;
     }
 
-    /// <summary>Kills all ssh clients that use it.</summary>
-    /// <param name="next">Chooses those whose next argument begins with this.</param>
-    public async Task DisconnectAsync(string next = "")
-    {
-        string[] clients =
+    /// <summary>Returns the ssh clients that use it, and whose next argument begins with a text.</summary>
+    public int[] Clients(string next = "") =>
         [
             .. Directory
                 .EnumerateDirectories("/proc")
                 .Where(static d => char.IsAsciiDigit(Path.GetFileName(d)[0]))
                 .Where(d =>
-                    Read(d, "cmdline").Contains($"ssh\0-T\0-F\0{Arguments[^1]}\0{next}", StringComparison.Ordinal)
+                    Read(d, "cmdline").Contains($"/ssh\0-T\0-F\0{Arguments[^1]}\0{next}", StringComparison.Ordinal)
                 )
-                .Select(static d => Path.GetFileName(d)),
+                .Select(static d => int.Parse(Path.GetFileName(d), CultureInfo.InvariantCulture)),
         ];
+
+    /// <summary>Kills all ssh clients that use it.</summary>
+    public async Task DisconnectAsync()
+    {
+        int[] clients = Clients();
         Assert.NotEmpty(clients);
-        foreach (string client in clients)
+        foreach (int client in clients)
         {
-            using Process ssh = Process.GetProcessById(int.Parse(client, CultureInfo.InvariantCulture));
+            using Process ssh = Process.GetProcessById(client);
             ssh.Kill();
             await ssh.WaitForExitAsync();
         }
     }
 
-    /// <summary>Waits for the end of all that its sessions have started. A worker's shell writes files until then.</summary>
+    /// <summary>
+    /// Waits for the end of all that its sessions have started. A worker's shell writes files until then.
+    /// </summary>
     public Task WhenIdleAsync() =>
         Wait.UntilAsync(() =>
             !Directory

@@ -8,7 +8,9 @@ namespace Paxtor.Cli.Demo;
 /// </summary>
 internal sealed class DemoRun(Narrator narrator, EventStream events, Func<string, DemoEngine> engine, bool open)
 {
-    /// <summary>On Windows, each pipe of a child blocks a thread. Events that wait for one would be out of order.</summary>
+    /// <summary>
+    /// On Windows, each pipe of a child blocks a thread. Events that wait for one would be out of order.
+    /// </summary>
     private const int WindowsThreads = 64;
 
     public async Task<int> RunAsync(CancellationToken cancellationToken)

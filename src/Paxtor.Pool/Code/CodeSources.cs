@@ -89,6 +89,9 @@ internal abstract class CodeSource
     /// <exception cref="JobCodeException">The assembly is missing, or it is another version.</exception>
     public abstract Assembly Find(string name, Guid version);
 
+    /// <summary>Returns the cause and the remedy if only the master has the library. Otherwise null.</summary>
+    public virtual string? Explain(DllNotFoundException error) => null;
+
     /// <summary>The application's entry assembly. Null if there is none.</summary>
     public virtual Assembly? Entry => Assembly.GetEntryAssembly();
 }

@@ -63,7 +63,9 @@ internal sealed class PlatformFiles(CodeManifest manifest, string platform)
         $"The application's native file {native.Path} targets {native.Platform}, and there is none for this "
         + $"member's platform, {platform}.";
 
-    /// <summary>Returns all that fit, the best last. musl does not load most libraries that were built for glibc.</summary>
+    /// <summary>
+    /// Returns all that fit, the best last. musl does not load most libraries that were built for glibc.
+    /// </summary>
     private IEnumerable<CodeFile> NativesFor(string host) =>
         from id in Enumerable.Reverse(RuntimeIds.Of(host))
         where !(RuntimeIds.IsMusl(host) && id == $"linux-{RuntimeIds.ProcessorOf(host)}")

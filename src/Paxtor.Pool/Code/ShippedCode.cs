@@ -16,6 +16,7 @@ internal sealed class ShippedCode(PoolNode node, CodeCache cache, LocalCode loca
     private readonly Lock gate = new();
     private Task<CodeContext>? bringing;
     private volatile CodeContext? context;
+    private PlatformFiles? files;
     private string entry = "";
 
     public override bool IsReady => context is not null;
@@ -50,6 +51,10 @@ internal sealed class ShippedCode(PoolNode node, CodeCache cache, LocalCode loca
                 $"The master runs a different build of {name} than the one in its directory. Restart the pool."
             );
     }
+
+    // The runtime's message has the name in its first quotes.
+    public override string? Explain(DllNotFoundException error) =>
+        error.Message.Split('\'') is [_, var library, ..] ? files?.WhyMissing(library) : null;
 
     /// <summary>Returns the reason why an application cannot run here. Null if it can.</summary>
     public static string? Misfit(CodeManifest manifest, Version runtime, string platform)
@@ -89,12 +94,8 @@ internal sealed class ShippedCode(PoolNode node, CodeCache cache, LocalCode loca
                     .FetchAsync(node, cache, FilesForThisHost)
                     .ConfigureAwait(false);
                 entry = fetched.Manifest.Entry;
-                CodeContext made = new($"code of {node.Master}", fetched.Files);
-                PlatformFiles files = new(fetched.Manifest, ApplicationFiles.PlatformOfThisProcess);
-                // Raised after the host's own libraries were searched.
-                made.ResolvingUnmanagedDll += (_, name) =>
-                    files.WhyMissing(name) is { } why ? throw new DllNotFoundException(why) : 0;
-                return context = made;
+                files = new PlatformFiles(fetched.Manifest, ApplicationFiles.PlatformOfThisProcess);
+                return context = new CodeContext($"code of {node.Master}", fetched.Files);
             }
             catch (Exception e)
                 when (node.Limits.MasterFailover

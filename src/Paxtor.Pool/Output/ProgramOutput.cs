@@ -206,7 +206,9 @@ internal sealed class ProgramOutput
 /// <summary>The text that this process and the programs of its jobs append to a file.</summary>
 internal sealed class PrintedText
 {
-    /// <summary>After so many bytes were read, their space on the disk is freed. Windows frees it at the exit.</summary>
+    /// <summary>
+    /// After so many bytes were read, their space on the disk is freed. Windows frees it at the exit.
+    /// </summary>
     private const int FreeEvery = 1 << 20;
 
     private readonly byte[] bytes = new byte[16 * 1024];

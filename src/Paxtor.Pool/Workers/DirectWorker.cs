@@ -25,7 +25,9 @@ internal sealed class DirectWorker : IDisposable
     private readonly (FileStream Lock, string Path, long Start) output;
     private JobObject? job;
 
-    /// <exception cref="PoolException">The working directory is missing, or the output file cannot be opened.</exception>
+    /// <exception cref="PoolException">
+    /// The working directory is missing, or the output file cannot be opened.
+    /// </exception>
     public DirectWorker(WorkerLocation location, string id, PoolOptions options)
     {
         if (options.WorkingDirectory is { } directory && !Directory.Exists(directory))
@@ -45,8 +47,6 @@ internal sealed class DirectWorker : IDisposable
         info.Environment[WorkerProcessTree.Variable] = id;
         info.Environment[OutputVariable] = output.Path;
         info.WorkingDirectory = options.WorkingDirectory;
-        // With a hidden console of its own, it does not get the master's Ctrl+C.
-        info.CreateNoWindow = true;
         Process process = Process.Start(info)!;
         try
         {
@@ -62,7 +62,9 @@ internal sealed class DirectWorker : IDisposable
         }
     }
 
-    /// <summary>Kills what the worker has left behind, and reads the end of its output. Call it after its exit.</summary>
+    /// <summary>
+    /// Kills what the worker has left behind, and reads the end of its output. Call it after its exit.
+    /// </summary>
     public async Task CleanUpAsync(int process, Action<string> take)
     {
         // If a standby has become the master, the processes that it has started are workers, and go on without it.

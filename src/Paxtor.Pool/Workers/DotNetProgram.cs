@@ -20,9 +20,9 @@ internal static class DotNetProgram
 
     /// <summary>Finds it on this machine, as <see cref="ShellScript.Start"/> does on any.</summary>
     /// <exception cref="PoolException">There is none.</exception>
-    public static string Find(PoolOptions options)
+    public static string Find(string? set, PoolOptions options)
     {
-        if (options.DotNet is { } set)
+        if (set is not null)
             return ProgramPath.CanRun(set)
                 ? Path.GetFullPath(set)
                 : throw new PoolException($"there is no dotnet at {set}: {Remedy}");
@@ -35,9 +35,7 @@ internal static class DotNetProgram
                 : Directories,
             Path.Combine(UserHome.Directory(), ".dotnet"),
         ];
-        return OfThisProcess
-            ?? ProgramPath.Find("dotnet", folders)
-            ?? throw new PoolException($"there is no dotnet: {Remedy}");
+        return ProgramPath.Find("dotnet", folders) ?? throw new PoolException($"there is no dotnet: {Remedy}");
 
         string Variable(string name) =>
             options.Environment.GetValueOrDefault(name) ?? Environment.GetEnvironmentVariable(name) ?? "";

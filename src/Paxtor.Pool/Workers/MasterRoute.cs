@@ -19,7 +19,9 @@ internal static class MasterRoute
 
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>Firewalls drop packets, so each start behind one waits this long. One packet may be lost in it.</summary>
+    /// <summary>
+    /// Firewalls drop packets, so each start behind one waits this long. One packet may be lost in it.
+    /// </summary>
     private static readonly TimeSpan BeforeTunnel = TimeSpan.FromSeconds(1.5);
 
     /// <summary>Finds an address of the master, and makes this process use it. Blocks.</summary>
@@ -100,8 +102,12 @@ internal static class MasterRoute
         }
         catch (SocketException e) when (e.SocketErrorCode is SocketError.WouldBlock or SocketError.InProgress)
         {
-            return socket!.Poll(timeout, SelectMode.SelectWrite) || socket.Poll(0, SelectMode.SelectError)
-                ? (SocketError)(int)socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error)!
+            // Windows reports a refusal only in the second list.
+            List<Socket> connected = [socket!];
+            List<Socket> failed = [socket!];
+            Socket.Select(null, connected, failed, timeout);
+            return connected.Count + failed.Count > 0
+                ? (SocketError)(int)socket!.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.Error)!
                 : SocketError.TimedOut;
         }
         catch (SocketException e)

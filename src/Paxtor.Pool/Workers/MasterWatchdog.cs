@@ -391,14 +391,30 @@ internal sealed class MasterWatchdog : IDisposable
                 ThreadPool.UnsafeQueueUserWorkItem(tell, master.Node, preferLocal: false);
             // The other end sends nothing without a beat. So there is something to read only if the connection has
             // ended.
-            bool hasEnded = !leaving.WaitOne(TimeSpan.Zero) && socket.Poll(pause, SelectMode.SelectRead);
+            bool hasEnded = WaitForNextBeat(socket);
             if (leaving.WaitOne(TimeSpan.Zero))
                 break;
             if (hasEnded)
                 return;
         }
 
+        // First, because the master may kill this process after the farewell, and Windows has the key in a file.
+        security.Dispose();
         stream.WriteByte(LifelineFormat.Farewell);
+    }
+
+    /// <returns>Whether the connection has ended.</returns>
+    private bool WaitForNextBeat(Socket socket)
+    {
+        // On Windows, StopTalking does not end the poll.
+        TimeSpan step = OperatingSystem.IsWindows() ? RetryPause : pause;
+        for (TimeSpan waited = default; waited < pause && !leaving.WaitOne(TimeSpan.Zero); waited += step)
+        {
+            if (socket.Poll(step, SelectMode.SelectRead))
+                return true;
+        }
+
+        return false;
     }
 
     /// <summary>Where the master, or a standby, replies to beats.</summary>

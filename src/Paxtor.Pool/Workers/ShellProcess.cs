@@ -82,6 +82,9 @@ internal sealed class ShellProcess : IAsyncDisposable
         }
     }
 
+    public static string FileOf(string program) =>
+        ProgramPath.Find(program) ?? Path.Combine(AppContext.BaseDirectory, program);
+
     /// <summary>Starts a shell.</summary>
     /// <param name="program">The program.</param>
     /// <param name="arguments">Its arguments.</param>
@@ -102,7 +105,7 @@ internal sealed class ShellProcess : IAsyncDisposable
         DirectWorker? direct = null
     )
     {
-        string file = ProgramPath.Find(program) ?? Path.Combine(AppContext.BaseDirectory, program);
+        string file = FileOf(program);
         ProcessStartInfo info = new(file, arguments)
         {
             RedirectStandardInput = true,
@@ -110,6 +113,8 @@ internal sealed class ShellProcess : IAsyncDisposable
             RedirectStandardError = true,
             UseShellExecute = false,
         };
+        // On Windows, what never prompts gets a hidden console, and so neither a window nor the master's Ctrl+C.
+        info.CreateNoWindow = direct is not null || info.ArgumentList.Contains("BatchMode=yes");
         // The application's environment may contain its cluster's secret, which is not for workers.
         foreach (
             string name in info

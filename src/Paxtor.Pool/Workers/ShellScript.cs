@@ -10,7 +10,9 @@ internal static class ShellScript
     /// <summary>The first word of lines for the master. All other lines are output of programs.</summary>
     public const string Mark = "PAXTOR-WORKER";
 
-    /// <summary>The worker's program is not in the host's cache. The host's platform follows if it is another.</summary>
+    /// <summary>
+    /// The worker's program is not in the host's cache. The host's platform follows if it is another.
+    /// </summary>
     public const string Missing = "MISSING";
 
     /// <summary>The worker was started. Its process id follows.</summary>

@@ -55,7 +55,7 @@ internal sealed class WorkerStarter(PoolOptions options, ILogger? log = null)
         };
         try
         {
-            shell = Run(location);
+            shell = Run(location, credentials);
             underWay[location.Node] = shell;
             string? verdict = await SendSettingsAsync(shell, settings, joined, cancellationToken).ConfigureAwait(false);
             if (MissingPlatform(verdict) is { } platform)
@@ -65,7 +65,7 @@ internal sealed class WorkerStarter(PoolOptions options, ILogger? log = null)
                 // through the remote shell.
                 if (!location.IsHere)
                     await SendOnceAsync(location.Settings, platform, cancellationToken).ConfigureAwait(false);
-                shell = Run(location);
+                shell = Run(location, credentials);
                 verdict = await SendSettingsAsync(shell, settings, joined, cancellationToken).ConfigureAwait(false);
             }
 
@@ -76,7 +76,7 @@ internal sealed class WorkerStarter(PoolOptions options, ILogger? log = null)
                     .OpenAsync(location.Host, remote, free, credentials, cancellationToken)
                     .ConfigureAwait(false);
                 settings = settings with { Tunnel = ports };
-                shell = Run(location);
+                shell = Run(location, credentials);
                 verdict = await SendSettingsAsync(shell, settings, joined, cancellationToken).ConfigureAwait(false);
             }
 
@@ -180,29 +180,32 @@ internal sealed class WorkerStarter(PoolOptions options, ILogger? log = null)
         return new PoolStartFailure(location.Host, location.Node, reason, ran ? location.OutputFile : null, lines);
     }
 
-    private ShellProcess RunHere(WorkerLocation location)
+    private ShellProcess RunHere(WorkerLocation location, JoinCredentials credentials)
     {
         ProgramCache.Fill(WorkerFiles.OfThisProcess());
         string id = NewId();
+        // The path on Linux servers must not cost a laptop its own workers.
+        bool isForOthers = !credentials.IsLoopbackOnly && options.DotNet is ['/', ..] && !File.Exists(options.DotNet);
+        string? dotNet = (isForOthers ? null : options.DotNet) ?? DotNetProgram.OfThisProcess;
         if (DirectWorker.IsNeeded)
-            return RunDirectly(location, id);
+            return RunDirectly(location, id, DotNetProgram.Find(dotNet, options));
         return ShellProcess.Start(
             "sh",
-            ["-c", ShellScript.Start(location, id, options.DotNet ?? DotNetProgram.OfThisProcess, options)],
+            ["-c", ShellScript.Start(location, id, dotNet, options)],
             id,
             WorkerEnvironment.Lines(options.Environment),
             endsWithMaster: !options.MasterFailover
         );
     }
 
-    private ShellProcess RunDirectly(WorkerLocation location, string id)
+    private ShellProcess RunDirectly(WorkerLocation location, string id, string dotNet)
     {
         string program = Path.Combine(ProgramCache.Folder, WorkerFiles.OfThisProcess().Hash, WorkerFiles.Program);
         DirectWorker direct = new(location, id, options);
         try
         {
             return ShellProcess.Start(
-                DotNetProgram.Find(options),
+                dotNet,
                 ["exec", program, .. options.Arguments],
                 id,
                 endsWithMaster: !options.MasterFailover,
@@ -216,7 +219,9 @@ internal sealed class WorkerStarter(PoolOptions options, ILogger? log = null)
         }
     }
 
-    /// <summary>Returns the platform for which a host lacks the program: empty for this one, and null for none.</summary>
+    /// <summary>
+    /// Returns the platform for which a host lacks the program: empty for this one, and null for none.
+    /// </summary>
     private static string? MissingPlatform(string? verdict) =>
         verdict == ShellScript.Missing
             ? ""
@@ -224,9 +229,9 @@ internal sealed class WorkerStarter(PoolOptions options, ILogger? log = null)
 
     private static string NewId() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8));
 
-    private ShellProcess Run(WorkerLocation location) =>
+    private ShellProcess Run(WorkerLocation location, JoinCredentials credentials) =>
         location.IsHere
-            ? RunHere(location)
+            ? RunHere(location, credentials)
             : RunThere(
                 location.Settings,
                 ShellScript.Start(location, NewId(), options.DotNet, options),

@@ -42,7 +42,9 @@ internal sealed class JobBatches(TimeProvider time, Func<string, JobOutcome, Tas
 
     /// <summary>Sends what has waited long enough. Call it several times in each <see cref="Window"/>.</summary>
     /// <param name="waiting">The number of jobs that wait here.</param>
-    /// <returns>True if they have not moved for a window. Those of batches must then go back to their callers.</returns>
+    /// <returns>
+    /// True if they have not moved for a window. Those of batches must then go back to their callers.
+    /// </returns>
     public bool Check(int waiting)
     {
         lock (gate)

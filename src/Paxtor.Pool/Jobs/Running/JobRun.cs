@@ -57,7 +57,7 @@ internal sealed class JobRun(
 
     private JobOutcome Ended(JobOutcomeKind kind, ReadOnlyMemory<byte> result, Exception? error)
     {
-        FaultInfo? fault = error is null ? null : FaultInfo.Of(error);
+        FaultInfo? fault = error is null ? null : runner.FaultOf(error);
         return new JobOutcome(request, kind, process.Self)
         {
             Result = result,

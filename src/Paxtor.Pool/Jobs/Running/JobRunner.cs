@@ -360,6 +360,16 @@ internal sealed partial class JobRunner : IAsyncDisposable
     internal static ExitReason ReasonOf(ProcessContext process) =>
         (process as ProcessCell)?.ExitReason ?? ExitReason.Shutdown;
 
+    /// <summary>Describes the exception of a job. Libraries often wrap a missing native file in another.</summary>
+    internal FaultInfo FaultOf(Exception error)
+    {
+        FaultInfo fault = FaultInfo.Of(error);
+        while (error.InnerException is { } inner)
+            error = inner;
+        string? why = error is DllNotFoundException missing ? code.Explain(missing) : null;
+        return why is null ? fault : fault with { Message = $"{why} {fault.Message}" };
+    }
+
     internal IServiceProvider ServicesOfMember => services.Provider;
 
     internal IPayloadSerializer PayloadSerializer => Runtime.Serializer;

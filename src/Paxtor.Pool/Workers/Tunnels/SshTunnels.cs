@@ -69,11 +69,11 @@ internal sealed partial class SshTunnels(ILogger log)
     // Without ExitOnForwardFailure: the forwardings in a user's ~/.ssh/config fail for all but the first connection.
     private Tunnel Start(string host, RemoteShell shell, TunnelPorts ports, JoinCredentials master)
     {
-        // A master with a loopback address listens only there. ssh tries all addresses of a name.
+        // A master with a loopback address listens only there. The ssh of Windows would take "localhost" for ::1.
         string here =
             IPAddress.TryParse(master.Host, out IPAddress? address) && IPAddress.IsLoopback(address)
                 ? $"[{address}]"
-                : "localhost";
+                : "127.0.0.1";
         string[] forwards =
         [
             "-R",
@@ -82,10 +82,18 @@ internal sealed partial class SshTunnels(ILogger log)
             $"{ports.Lifeline}:{here}:{master.LifelinePort}",
         ];
         LogOpening(log, host, master.Host);
-        ShellProcess ssh = ShellProcess.Start(
-            shell.Program,
-            [.. shell.Arguments, .. forwards, host, ShellScript.ForLoginShell(ShellScript.HoldTunnel)]
-        );
+        string[] command =
+        [
+            ShellProcess.FileOf(shell.Program),
+            .. shell.Arguments,
+            .. forwards,
+            host,
+            ShellScript.ForLoginShell(ShellScript.HoldTunnel),
+        ];
+        // A master may answer Ctrl+C by finishing its jobs, but the terminal sends the signal to ssh as well.
+        if (!DirectWorker.IsNeeded)
+            command = ["sh", "-c", "trap '' INT; exec \"$@\"", "sh", .. command];
+        ShellProcess ssh = ShellProcess.Start(command[0], command[1..]);
         _ = WatchAsync(host, ssh);
         return new Tunnel(host, ssh, ports);
     }

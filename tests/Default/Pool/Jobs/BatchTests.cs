@@ -1,4 +1,4 @@
-using Microsoft.Extensions.Time.Testing;
+using Paxtor.Placing;
 using Paxtor.Pool.Jobs;
 using Paxtor.Pool.Load;
 
@@ -7,7 +7,7 @@ namespace Paxtor.Pool.Tests.Jobs;
 /// <summary>Short jobs of a map travel together, and still do not wait for a long one.</summary>
 public sealed class BatchTests
 {
-    private readonly FakeTimeProvider time = new();
+    private readonly VirtualClock time = new();
     private readonly List<long> sent = [];
     private readonly JobBatches batches;
 
@@ -56,10 +56,10 @@ public sealed class BatchTests
     public void BehindALongJob_ResultsAreSent_AndJobsGoBack()
     {
         _ = ReportAsync(1, waiting: 9);
-        time.Advance(JobBatches.Window / 2);
+        PassHalfAWindow();
         Assert.Equal((false, 0), (batches.Check(waiting: 9), sent.Count));
 
-        time.Advance(JobBatches.Window / 2);
+        PassHalfAWindow();
 
         Assert.Equal((true, 1), (batches.Check(waiting: 9), sent.Count));
     }
@@ -94,6 +94,12 @@ public sealed class BatchTests
         if (number is 300 or 600)
             await Work.Gate(nameof(BatchTests)).Task;
         return number;
+    }
+
+    private void PassHalfAWindow()
+    {
+        time.After(JobBatches.Window.TotalSeconds / 2, static () => { });
+        time.Step();
     }
 
     private Task ReportAsync(long number, int waiting, bool isBatched = true, bool threw = false)

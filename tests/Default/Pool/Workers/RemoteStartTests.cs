@@ -81,6 +81,23 @@ public sealed class RemoteStartTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task DotNet_ThatThisMachineLacks_IsOnlyForTheOtherHosts()
+    {
+        await using Sshd sshd = await Sshd.StartAsync();
+        PoolOptions options = new()
+        {
+            Name = "paths",
+            Host = "127.0.0.1",
+            Hosts = [new PoolHost("localhost"), new PoolHost(Sshd.HostA)],
+            RemoteShellArguments = sshd.Arguments,
+            DotNet = "/nowhere/dotnet",
+        };
+        await using WorkerPool pool = await WorkerPool.StartAsync(options);
+        Assert.Equal(["paths@127.0.0.1"], pool.Report.Started);
+        Assert.Matches("no dotnet at /nowhere/dotnet: install", Assert.Single(pool.Report.Failures).Reason);
+    }
+
+    [Fact]
     public async Task Ssh_KilledAfterTheStart_WorkersGoOn()
     {
         WorkerProcesses workers = new();

@@ -23,7 +23,14 @@ public sealed class TunnelTests
 
         string[] first = await ProcessesAsync(network, "hosts", "dotnet");
         Assert.Equal(2, first.Length);
-        await sshd.DisconnectAsync("-R");
+        int tunnel = Assert.Single(sshd.Clients("-R"));
+        // As by Ctrl+C, which the master may handle.
+        Signals.Send(tunnel, Signals.SIGINT);
+        await master.Input.WriteLineAsync();
+        Assert.Equal(Used, await master.LineAsync());
+        Assert.Equal([tunnel], sshd.Clients("-R"));
+
+        Signals.Send(tunnel, Signals.SIGKILL);
         await Wait.ForAsync(() => ProcessesAsync(network, "hosts", "dotnet"), now => !now.Intersect(first).Any());
         await master.Input.WriteLineAsync();
         Assert.Equal(Used, await master.LineAsync());

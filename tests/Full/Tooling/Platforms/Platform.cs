@@ -14,7 +14,9 @@ public abstract class Platform(string runtime, bool precompiles = false) : IAsyn
 
     public string Runtime => runtime;
 
-    /// <summary>Its installation of .NET. On Linux, a host that has this folder in its PATH is of this platform.</summary>
+    /// <summary>
+    /// Its installation of .NET. On Linux, a host that has this folder in its PATH is of this platform.
+    /// </summary>
     public string Installation => Folder["dotnet"];
 
     /// <summary>The words that run its <c>dotnet</c>.</summary>

@@ -47,6 +47,13 @@ internal static partial class LocalTour
         using Process master = Start(Self, "doomed", port);
         using Socket worker = await listener.AcceptSocketAsync();
         using Socket program = await listener.AcceptSocketAsync();
+        // There the system must end it, without its help.
+        if (OperatingSystem.IsWindows())
+        {
+            using Process frozen = Process.GetProcessById(BitConverter.ToInt32(await File.ReadAllBytesAsync("worker")));
+            Expect(0, Suspend(frozen.SafeHandle));
+        }
+
         master.Kill();
         await Task.WhenAll(WhenGoneAsync(worker), WhenGoneAsync(program));
         Console.WriteLine("passed");
@@ -55,6 +62,7 @@ internal static partial class LocalTour
     public static async Task BeDoomedAsync(string port)
     {
         await using WorkerPool pool = await StartAsync(workers: 1);
+        await File.WriteAllBytesAsync("worker", BitConverter.GetBytes(await pool.RunAsync(() => ProcessId())));
         await Task.WhenAll(pool.RunAsync(() => HoldAsync(port)), pool.RunAsync(() => RunChild(Self, port)));
     }
 
@@ -92,6 +100,8 @@ internal static partial class LocalTour
     }
 
     public static void Ignore(string program, string port, CancellationToken ignored) => RunChild(program, port);
+
+    public static int ProcessId() => Environment.ProcessId;
 
     public static void Crash() => Environment.FailFast("The job has had enough.");
 
@@ -139,4 +149,7 @@ internal static partial class LocalTour
 
     [LibraryImport("libc", EntryPoint = "setsid")]
     private static partial int NewSession();
+
+    [LibraryImport("ntdll", EntryPoint = "NtSuspendProcess")]
+    private static partial int Suspend(SafeHandle process);
 }
