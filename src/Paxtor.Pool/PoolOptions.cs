@@ -83,7 +83,7 @@ public sealed class PoolOptions
     /// <summary>
     /// The remote shell's arguments that precede the host. By default, ssh fails instead of prompting
     /// (<c>-T -o BatchMode=yes -o ConnectTimeout=10</c>) and keeps its connection alive
-    /// (<c>-o ServerAliveInterval=15</c>).
+    /// (<c>-o ServerAliveInterval=15</c>). On Windows, Ctrl+C also ends an ssh without <c>BatchMode=yes</c>.
     /// </summary>
     public IReadOnlyList<string> RemoteShellArguments { get; set; } =
     ["-T", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "-o", "ServerAliveInterval=15"];
@@ -94,7 +94,7 @@ public sealed class PoolOptions
     /// </summary>
     /// <remarks>
     /// Workers need an installed runtime even if the program is self-contained, including those on this machine. If
-    /// only the remote hosts of a pool have this path, its local workers use the default.
+    /// it lacks the path, they use the default in a pool with remote hosts, <see cref="Host"/> or <see cref="Node"/>.
     /// </remarks>
     public string? DotNet { get; set; }
 

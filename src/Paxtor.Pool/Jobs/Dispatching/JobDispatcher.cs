@@ -451,8 +451,16 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
         using OutputTarget output = OutputFor(asked);
         MapSlots slots = new(balancer, TimeProvider.System, asked.MaxConcurrency, asked.Node, asked.Processors)
         {
-            // Only jobs that can go to another member, and that run again if their batch is lost.
-            TakesBatches = asked is { Node: null, MaxConcurrency: null, RunAgainWhenLost: true, MaxAttempts: > 1 }
+            // Only jobs that can go to another member, and that run again if their batch is lost. That uses up
+            // an attempt, which a job that is retried for its own errors would miss.
+            TakesBatches = asked
+                is {
+                    Node: null,
+                    MaxConcurrency: null,
+                    RunAgainWhenLost: true,
+                    RunAgainWhenFailed: false,
+                    MaxAttempts: > 1
+                }
                 ? Placer.IsWorker
                 : null,
         };
@@ -556,7 +564,7 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
             Labels = options.Labels,
             IsAlone = tries is { IsAlone: true },
             MayBeGivenBack = tries is { MayBeGivenBack: true, IsAlone: false },
-            IsBatched = isBatched && tries is { Count: 1 },
+            IsBatched = isBatched,
             Timeout = options.Timeout,
             Culture = job.Culture,
         };

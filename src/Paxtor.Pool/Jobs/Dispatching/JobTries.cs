@@ -39,10 +39,12 @@ internal sealed class JobTries(JobDispatcher jobs, JobOptions options)
     }
 
     /// <summary>Records that the last start did not happen.</summary>
-    public void TakeBack(Exception error)
+    /// <param name="error">The reason.</param>
+    /// <param name="wasBatched">Whether it came back with a batch. It may yet land behind another caller's job.</param>
+    public void TakeBack(Exception error, bool wasBatched = false)
     {
         Count--;
-        if (error is JobGivenBackException)
+        if (error is JobGivenBackException && !wasBatched)
             MayBeGivenBack = false;
     }
 

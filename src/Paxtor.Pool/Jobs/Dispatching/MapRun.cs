@@ -330,7 +330,7 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
             )
             {
                 // The job certainly did not run.
-                item.Tries.TakeBack(error);
+                item.Tries.TakeBack(error, item.Last!.IsBatched);
                 if (error is JobCodeException why)
                 {
                     refusal = why;

@@ -25,7 +25,8 @@ internal sealed class JobBatches(TimeProvider time, Func<string, JobOutcome, Tas
         lock (gate)
         {
             movedAt = time.GetTimestamp();
-            if (request.IsBatched && outcome.Kind == JobOutcomeKind.Returned && held.Count < 3 * waiting)
+            bool mayWait = request is { IsBatched: true, IsAlone: false } && outcome.Kind == JobOutcomeKind.Returned;
+            if (mayWait && held.Count < 3 * waiting)
             {
                 if (held.Count == 0)
                     heldSince = movedAt;

@@ -89,6 +89,19 @@ public sealed class BatchTests
         Assert.Equal(ahead == 0, slots.HasFree());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void JobThatCameBack_MayComeBackAgain_OnlyAfterABatch(bool wasBatched)
+    {
+        JobTries tries = new(null!, new MapOptions());
+        tries.Begin();
+
+        tries.TakeBack(new JobGivenBackException("w"), wasBatched);
+
+        Assert.Equal((0, wasBatched), (tries.Count, tries.MayBeGivenBack));
+    }
+
     public static async Task<int> MostlyShortAsync(int number)
     {
         if (number is 300 or 600)
