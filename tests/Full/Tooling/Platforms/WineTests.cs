@@ -42,6 +42,21 @@ public sealed class WineTests(Wine platform) : PlatformTests(platform), IClassFi
     }
 
     [Fact]
+    public async Task Pool_JobThatLacksALibraryForLinux_NamesTheRemedy()
+    {
+        await using Sshd sshd = await Sshd.StartAsync();
+        await File.WriteAllTextAsync(Here[".hosts.paxtor"], Sshd.HostA);
+        string program = await Platform.BuildMixedAsync();
+        // The next build copies it again.
+        File.Delete($"{Path.GetDirectoryName(program)}/runtimes/linux-x64/native/libe_sqlite3.so");
+
+        (_, string text) = await Platform.RunInstalledAsync(Here, program, ["127.0.0.1", .. SshTo(sshd, program)]);
+        await sshd.WhenIdleAsync();
+
+        Assert.Matches("JobFaultedException.*e_sqlite3.dll targets win-x64.*linux-x64. Reference the package", text);
+    }
+
+    [Fact]
     [Trait("Run", "Alone")]
     public async Task Demo_RunsThePool_AndPasses()
     {
