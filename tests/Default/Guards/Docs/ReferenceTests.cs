@@ -13,7 +13,7 @@ namespace Docs;
 public sealed partial class ReferenceTests
 {
     /// <summary>Variables by which Paxtor's processes talk to each other.</summary>
-    private static readonly string[] InternalVariables = ["PAXTOR_STARTED_BY", "PAXTOR_WORKER"];
+    private static readonly string[] InternalVariables = ["PAXTOR_STARTED_BY", "PAXTOR_WORKER", "PAXTOR_WORKER_OUTPUT"];
 
     private static readonly string[] Recorded =
     [
