@@ -21,7 +21,8 @@ public sealed partial class ClusterTests
             await host.UntilHealthyAsync();
             string log = await host.ConsoleLogAsync();
             Assert.Contains("[v1] The node v1@127.0.0.1 is running as a voter", log);
-            Assert.DoesNotContain("Warning", log);
+            // A busy machine rightly causes the warnings about its speed.
+            Assert.DoesNotMatch("Warning(?!.*(was paused for|A disk this slow|thread pool is starved))", log);
             directory = DataLine().Match(log).Groups[1].Value;
             Assert.True(Directory.Exists(directory));
             await using BareAppHost.Client client = await host.JoinAsync();
