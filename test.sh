@@ -204,6 +204,7 @@ start() {
         *)
             file=${file%/*}/bin/Release/net10.0/$(basename "${file%.*}")
             command=("$file" -noColor -noLogo "${filters[@]}" "${options[@]}")
+            [ -z "${PAXTOR_TEST_LIMIT:-}" ] || command=(timeout -v -k 10 "$PAXTOR_TEST_LIMIT" "${command[@]}")
             ;;
     esac
     case $name in

@@ -73,6 +73,17 @@ public sealed class TestScriptTests : IDisposable
         Assert.EndsWith("\n9 passed, 1 failed, 6 skipped\n", output, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task ProgramThatHangs_IsStopped_AndFails()
+    {
+        Program("Default", "Unit", "mkfifo never; read line <never");
+
+        string output = await TypeAsync("! PAXTOR_TEST_LIMIT=1s ./test.sh");
+
+        Assert.Contains("Unit ended with code 124 and no summary\n", output, StringComparison.Ordinal);
+        Assert.EndsWith("\n0 passed, 1 failed, 0 skipped\n", output, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData("--full")]
