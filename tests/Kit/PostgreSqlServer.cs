@@ -188,6 +188,9 @@ public sealed class PostgreSqlServer : IDisposable
     private void RunToEnd(string program, params IReadOnlyList<string> arguments)
     {
         using Process started = Run(program, arguments);
+        if (!started.WaitForExit(Wait.Limit))
+            started.Kill();
+        // Only this overload waits for the end of the output.
         started.WaitForExit();
         if (started.ExitCode != 0)
             throw new InvalidOperationException($"{program} has failed: {Output}");

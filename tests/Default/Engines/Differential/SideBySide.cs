@@ -89,6 +89,9 @@ public abstract class SideBySide(LoopHost host)
 
     private async Task<string> SmallestAsync(Step[] steps)
     {
+        // Otherwise the shrinker would use up all its runs, at their full length.
+        if (await RunAsync(steps) is null)
+            return "a second run shows no difference.";
         Step[] smallest = await Shrinker.ShrinkAsync(steps, async s => await RunAsync(s) is not null);
         return $"{string.Join('\n', smallest.Select(static s => s.ToString()))}\n{await RunAsync(smallest)}";
     }

@@ -39,7 +39,7 @@ public sealed class PostgreSqlFaultTests(PostgreSqlServer server) : IClassFixtur
                 killed.Start();
             }
         });
-        await run.RunAsync(() => kills == 3 && run.Saves >= 200);
+        await run.RunAsync(() => killing.IsFaulted || (kills == 3 && run.Saves >= 200));
         await killing;
         Assert.NotEqual(0, run.Errors);
     }

@@ -80,9 +80,8 @@ public sealed class ReplicaWaitTests(PostgreSqlServer server) : IClassFixture<Po
     {
         string signal = $"SELECT pg_{how}_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
         bool hasWaited = false;
-        while (!write.IsCompleted && !hasWaited)
-            hasWaited = await server.ExecuteAsync(signal) is true;
-        await write;
+        await Wait.UntilAsync(async () => write.IsCompleted || (hasWaited = await server.ExecuteAsync(signal) is true));
+        await write.WaitAsync(Wait.Limit);
         return hasWaited;
     }
 }

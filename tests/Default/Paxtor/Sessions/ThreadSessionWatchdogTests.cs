@@ -29,10 +29,9 @@ public sealed class ThreadSessionWatchdogTests : IDisposable
     }
 
     [Fact]
-    public void Watchdog_LoopStuck_TellsAtTheDeadline()
+    public async Task Watchdog_LoopStuck_TellsAtTheDeadline()
     {
-        using ManualResetEventSlim stuck = new();
-        loop.Post(static e => e.Wait(Bound), stuck);
+        using StalledLoop stuck = await StalledLoop.StartAsync(loop);
         TimeSpan timeToLive = TimeSpan.FromSeconds(3);
         long from = loop.Time.GetTimestamp();
         Session session = NewSession(timeToLive);
@@ -43,7 +42,6 @@ public sealed class ThreadSessionWatchdogTests : IDisposable
         Assert.Equal(SessionLoss.Expired, session.Loss);
         Assert.True(loop.Time.GetElapsedTime(from) >= timeToLive);
         Assert.False(session.IsNotified);
-        stuck.Set();
     }
 
     [Fact]

@@ -44,5 +44,10 @@ public sealed class EtcdHarness : StoreHarness
 
     public override ValueTask CompactAsync(long revision) => store.CompactAsync(revision);
 
-    public override ValueTask DisposeAsync() => host.DisposeAsync();
+    public override ValueTask DisposeAsync()
+    {
+        // A test that fails without a quorum must not leave the others waiting for one.
+        cluster.StartAll();
+        return host.DisposeAsync();
+    }
 }

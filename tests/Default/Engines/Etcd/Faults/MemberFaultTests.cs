@@ -8,13 +8,15 @@ namespace Paxtor.Etcd.Tests.Faults;
 /// <summary>Tests a store whose members are killed, paused and restarted.</summary>
 [Collection(nameof(FaultyMembers))]
 [Trait("Run", "Full")]
-public sealed class MemberFaultTests(FaultyMembers cluster)
+public sealed class MemberFaultTests(FaultyMembers cluster) : IDisposable
 {
     /// <summary>
     /// The limit for what takes up to 2 s on an idle machine. No other time-out is as short, so a test cannot pass
     /// because of one.
     /// </summary>
     private static readonly TimeSpan Bound = TimeSpan.FromSeconds(20);
+
+    public void Dispose() => cluster.StartAll();
 
     [Fact]
     public Task QuorumKilled_IsSeen_AndRequestsAreAnsweredInTime() => WithStore("gone/", async (host, store) =>
@@ -159,34 +161,35 @@ public sealed class MemberFaultTests(FaultyMembers cluster)
         WatchRecorder? watch = null;
         await host.OnLoop(async () =>
         {
-            long before = await Put(store, "w", "0");
+            long before = await Surely(host, () => Put(store, "w", "0"));
             watch = new WatchRecorder(store, new WatchRequest(KeyRange.Prefix(Key("w")), before + 1));
-            await Put(store, "w", "1");
+            await Surely(host, () => Put(store, "w", "1"));
             await watch.Await(1, Wait.Limit);
             await host.OffLoop(KillAll);
             await host.UntilQuorum(store, false);
         });
 
-        // The loop is blocked until after the compaction, so its watch falls behind.
-        using ManualResetEventSlim goesOn = new();
-        host.Loop.Post(static e => e.Wait(), goesOn);
-        cluster.StartAll();
+        // The loop stands still until after the compaction, so its watch falls behind.
         long last = 0;
-        await elsewhere.OnLoop(async () =>
+        using (await StalledLoop.StartAsync(host.Loop))
         {
-            await elsewhere.UntilQuorum(other, true);
-            for (int i = 0; i < 5; i++)
-                last = await Put(other, "w", $"{i}");
-            await other.CompactAsync(last);
-        });
-        goesOn.Set();
+            cluster.StartAll();
+            await elsewhere.OnLoop(async () =>
+            {
+                await elsewhere.UntilQuorum(other, true);
+                for (int i = 0; i < 5; i++)
+                    last = await Surely(elsewhere, () => Put(other, "w", $"{i}"));
+                await other.CompactAsync(last);
+            });
+        }
+
         await host.OnLoop(async () =>
         {
             await watch!.AwaitEnd(Wait.Limit);
             CompactedException reason = Assert.IsType<CompactedException>(watch.Ended);
             Assert.Equal(last, reason.CompactedRevision);
             WatchRecorder again = new(store, new WatchRequest(KeyRange.Prefix(Key("w")), reason.CompactedRevision + 1));
-            await Put(store, "w", "again");
+            await Surely(host, () => Put(store, "w", "again"));
             await again.Await(1, Wait.Limit);
         });
     }
@@ -220,13 +223,17 @@ public sealed class MemberFaultTests(FaultyMembers cluster)
     /// <summary>Repeats a request until it succeeds.</summary>
     private static async Task<T> Surely<T>(StoreHost host, Func<Task<T>> ask)
     {
+        long began = host.Loop.Time.GetTimestamp();
         while (true)
         {
             try
             {
                 return await ask();
             }
-            catch (StoreException e) when (e is NoQuorumException or OutcomeUnknownException)
+            catch (StoreException e)
+                when (e is NoQuorumException or OutcomeUnknownException
+                    && host.Loop.Time.GetElapsedTime(began) < Wait.Limit
+                )
             {
                 await host.Elapse(TimeSpan.FromMilliseconds(50));
             }
@@ -237,13 +244,6 @@ public sealed class MemberFaultTests(FaultyMembers cluster)
     {
         await using StoreHost host = new();
         EtcdStore store = await host.ConnectAsync(cluster.Options(prefix), StoreHost.Usual);
-        try
-        {
-            await host.OnLoop(() => body(host, store)).WaitAsync(Wait.Limit);
-        }
-        finally
-        {
-            cluster.StartAll();
-        }
+        await host.OnLoop(() => body(host, store)).WaitAsync(Wait.Limit);
     }
 }

@@ -7,8 +7,11 @@ namespace Paxtor.Etcd.Tests.Locks;
 /// <summary>Tests locks of real nodes on three members of etcd.</summary>
 [Collection(nameof(LockMembers))]
 [Trait("Run", "Full")]
-public sealed class LockTests(LockMembers cluster)
+public sealed class LockTests(LockMembers cluster) : IDisposable
 {
+    /// <summary>A test that fails without a quorum must not leave the others waiting for one.</summary>
+    public void Dispose() => cluster.StartAll();
+
     [Fact]
     public async Task Contention_OneOwnerAtATime_TokensGrow_NoIncrementIsLost()
     {

@@ -27,15 +27,13 @@ public sealed class PausedClientTests(LockMembers cluster)
         long lostAt = 0,
             ownedAt = 0;
         held.Lost.Register(() => lostAt = TimeProvider.System.GetTimestamp());
-        using ManualResetEventSlim goesOn = new();
-        engine.Loop!.Post(static e => e.Wait(), goesOn);
+        using (await StalledLoop.StartAsync((SerialLoop)engine.Loop!))
         await using (LockHandle next = await other.Locks.AcquireAsync("k").WaitAsync(Wait.Limit))
         {
             ownedAt = TimeProvider.System.GetTimestamp();
             Assert.True(next.Token > held.Token);
         }
 
-        goesOn.Set();
         Assert.True(lostAt > 0 && lostAt < ownedAt, "The loss was not told before another owned the lock.");
         Assert.False(held.IsHeld);
         await using LockHandle again = await node.Locks.AcquireAsync("k").WaitAsync(Wait.Limit);

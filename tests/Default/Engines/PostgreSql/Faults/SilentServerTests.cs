@@ -178,15 +178,19 @@ public sealed class SilentServerTests
 
     private static async Task<NpgsqlConnection> OpenAsync(string connectionString)
     {
-        NpgsqlConnection connection = new($"{connectionString};Pooling=false;Command Timeout=0");
+        NpgsqlConnection connection = new(
+            $"{connectionString};Pooling=false;Command Timeout=0;Cancellation Timeout=-1"
+        );
         await connection.OpenAsync();
         return connection;
     }
 
     private static async Task QueryAsync(NpgsqlConnection connection)
     {
+        // A query that is only abandoned would make the connection's disposal wait for its answer.
         await using NpgsqlCommand command = new("SELECT 1", connection);
-        await command.ExecuteScalarAsync().WaitAsync(Wait.Limit);
+        using CancellationTokenSource limit = new(Wait.Limit);
+        await command.ExecuteScalarAsync(limit.Token);
     }
 
     /// <summary>A listener and a client that is connected to it.</summary>
