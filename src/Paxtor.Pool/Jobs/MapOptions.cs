@@ -16,4 +16,11 @@ public sealed record MapOptions : JobOptions
     /// Receives a report for each completed job, in order, while the results are read. The default is null.
     /// </summary>
     public IProgress<MapProgress>? Progress { get; init; }
+
+    /// <summary>
+    /// Whether the jobs can go to another member, and run again if their batch is lost. That uses up an attempt, which
+    /// a job that is retried for its own errors would miss.
+    /// </summary>
+    internal bool AllowsBatches =>
+        Node is null && MaxConcurrency is null && RunAgainWhenLost && !RunAgainWhenFailed && MaxAttempts > 1;
 }

@@ -451,18 +451,7 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
         using OutputTarget output = OutputFor(asked);
         MapSlots slots = new(balancer, TimeProvider.System, asked.MaxConcurrency, asked.Node, asked.Processors)
         {
-            // Only jobs that can go to another member, and that run again if their batch is lost. That uses up
-            // an attempt, which a job that is retried for its own errors would miss.
-            TakesBatches = asked
-                is {
-                    Node: null,
-                    MaxConcurrency: null,
-                    RunAgainWhenLost: true,
-                    RunAgainWhenFailed: false,
-                    MaxAttempts: > 1
-                }
-                ? Placer.IsWorker
-                : null,
+            TakesBatches = asked.AllowsBatches ? Placer.IsWorker : null,
         };
         foreach (string node in Placer.RefusingMembers(template.Method) ?? [])
             slots.Refuse(node);

@@ -8,28 +8,35 @@ namespace Paxtor.Pool.Jobs;
 /// <param name="report">Sends an outcome to a node. It neither blocks nor throws.</param>
 internal sealed class JobBatches(TimeProvider time, Func<string, JobOutcome, Task> report)
 {
-    /// <summary>The time for which a result may wait, and for which jobs of a batch wait behind a long one.</summary>
+    /// <summary>The time for which a result may wait, and over which the pace of the jobs is measured.</summary>
     public static readonly TimeSpan Window = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>The most work that may wait, in windows. It is twice what a map means to send ahead.</summary>
+    private const int WindowsAhead = 4;
 
     private readonly Lock gate = new();
     private readonly List<(string Origin, JobOutcome Outcome, TaskCompletionSource<Task> Sending)> held = [];
     private long heldSince;
-    private long movedAt;
+    private long finishedSince = time.GetTimestamp();
+    private int finished;
 
     /// <summary>Reports the outcome of a job, after those that are held. Completes when it was sent.</summary>
     /// <param name="request">The job.</param>
     /// <param name="outcome">Its outcome.</param>
-    /// <param name="waiting">The number of jobs that wait here. A quarter is left while the next batch travels.</param>
+    /// <param name="waiting">
+    /// The number of batched jobs that wait here. A quarter is left while the next batch travels, so that no job with a
+    /// lower priority gets the slot.
+    /// </param>
     public Task ReportAsync(JobRequest request, JobOutcome outcome, int waiting)
     {
         lock (gate)
         {
-            movedAt = time.GetTimestamp();
+            finished++;
             bool mayWait = request is { IsBatched: true, IsAlone: false } && outcome.Kind == JobOutcomeKind.Returned;
             if (mayWait && held.Count < 3 * waiting)
             {
                 if (held.Count == 0)
-                    heldSince = movedAt;
+                    heldSince = time.GetTimestamp();
                 TaskCompletionSource<Task> sending = new(TaskCreationOptions.RunContinuationsAsynchronously);
                 held.Add((request.Origin, outcome, sending));
                 return sending.Task.Unwrap();
@@ -42,9 +49,9 @@ internal sealed class JobBatches(TimeProvider time, Func<string, JobOutcome, Tas
     }
 
     /// <summary>Sends what has waited long enough. Call it several times in each <see cref="Window"/>.</summary>
-    /// <param name="waiting">The number of jobs that wait here.</param>
+    /// <param name="waiting">The number of batched jobs that wait here.</param>
     /// <returns>
-    /// True if they have not moved for a window. Those of batches must then go back to their callers.
+    /// True if they must go back to their callers, because they would wait too long at the pace of the last window.
     /// </returns>
     public bool Check(int waiting)
     {
@@ -52,10 +59,11 @@ internal sealed class JobBatches(TimeProvider time, Func<string, JobOutcome, Tas
         {
             if (time.GetElapsedTime(heldSince) >= Window)
                 SendHeld();
-            bool isStuck = waiting > 0 && time.GetElapsedTime(movedAt) >= Window;
-            if (isStuck || waiting == 0)
-                movedAt = time.GetTimestamp();
-            return isStuck;
+            if (waiting > 0 && time.GetElapsedTime(finishedSince) < Window)
+                return false;
+            bool isTooSlow = waiting > WindowsAhead * finished;
+            (finishedSince, finished) = (time.GetTimestamp(), 0);
+            return isTooSlow;
         }
     }
 

@@ -128,7 +128,7 @@ internal sealed partial class JobRunner : IAsyncDisposable
     private void Check()
     {
         endings.Check();
-        if (!batches.Check(Slots.Waiting))
+        if (!batches.Check(Slots.WaitingBatched))
             return;
         while (GiveBack(onlyBatched: true))
         {
@@ -238,7 +238,7 @@ internal sealed partial class JobRunner : IAsyncDisposable
             {
                 outcome.Load = Queue.Report();
                 awaited.TryRemove((request.Origin, request.Number), out _);
-                await batches.ReportAsync(request, outcome, Slots.Waiting).ConfigureAwait(false);
+                await batches.ReportAsync(request, outcome, Slots.WaitingBatched).ConfigureAwait(false);
                 // The reply shows that the result, which was sent before, is there.
                 if (isAlone)
                     await ResultsOf(request.Origin).Target.BeginsAloneAsync(request.Number).ConfigureAwait(false);

@@ -24,6 +24,7 @@ internal sealed class JobSlots(WorkerResources resources, RunQueueStatistics que
     private long freeMemory = resources.MemoryBytes;
     private long pausedMemory;
     private long lastNumber;
+    private int waitingBatched;
 
     /// <summary>The number of jobs that wait.</summary>
     public int Waiting
@@ -32,6 +33,16 @@ internal sealed class JobSlots(WorkerResources resources, RunQueueStatistics que
         {
             lock (gate)
                 return waiting.Count;
+        }
+    }
+
+    /// <summary>The number of those with <see cref="JobRequest.IsBatched"/>.</summary>
+    public int WaitingBatched
+    {
+        get
+        {
+            lock (gate)
+                return waitingBatched;
         }
     }
 
@@ -59,7 +70,7 @@ internal sealed class JobSlots(WorkerResources resources, RunQueueStatistics que
             Repeat(ticket.Slots - 1, queue.Resumed);
             begins = waiting.Count == 0 && TryTake(ticket);
             if (!begins)
-                waiting.Enqueue(ticket, (~ticket.Request.Priority, ++lastNumber));
+                AddWaiting(ticket);
         }
 
         if (begins)
@@ -95,7 +106,7 @@ internal sealed class JobSlots(WorkerResources resources, RunQueueStatistics que
         {
             if (ticket.State != JobTicketState.Waiting)
                 return false;
-            waiting.Remove(ticket, out _, out _);
+            RemoveWaiting(ticket);
             Repeat(ticket.Slots, queue.Dropped);
             End(ticket);
         }
@@ -160,6 +171,20 @@ internal sealed class JobSlots(WorkerResources resources, RunQueueStatistics que
             step();
     }
 
+    private void AddWaiting(JobTicket ticket)
+    {
+        waiting.Enqueue(ticket, (~ticket.Request.Priority, ++lastNumber));
+        if (ticket.Request.IsBatched)
+            waitingBatched++;
+    }
+
+    private void RemoveWaiting(JobTicket ticket)
+    {
+        waiting.Remove(ticket, out _, out _);
+        if (ticket.Request.IsBatched)
+            waitingBatched--;
+    }
+
     private void BeginNext()
     {
         while (true)
@@ -170,7 +195,7 @@ internal sealed class JobSlots(WorkerResources resources, RunQueueStatistics que
                 next = Next();
                 if (next is null || !TryTake(next))
                     return;
-                waiting.Remove(next, out _, out _);
+                RemoveWaiting(next);
             }
 
             begin(next);

@@ -65,6 +65,21 @@ public sealed class BatchTests
     }
 
     [Theory]
+    [InlineData(8, false)]
+    [InlineData(9, true)]
+    public void JobsThatHaveBecomeSlower_GoBack_IfMoreThanASecondOfThemWaits(int waiting, bool goBack)
+    {
+        for (int number = 1; number <= 2; number++)
+        {
+            Assert.False(batches.Check(waiting));
+            _ = ReportAsync(number, waiting);
+            PassHalfAWindow();
+        }
+
+        Assert.Equal(goBack, batches.Check(waiting));
+    }
+
+    [Theory]
     [InlineData("worker", 50, 1000, 10)]
     [InlineData("worker", 50, 8, 3)]
     [InlineData("worker", 50, 0, 0)]
@@ -87,6 +102,22 @@ public sealed class BatchTests
         slots.Return(member, null);
         slots.GaveBack(member);
         Assert.Equal(ahead == 0, slots.HasFree());
+    }
+
+    [Fact]
+    public void Options_ThatRuleOutAMoveOrARerun_TurnBatchesOff()
+    {
+        MapOptions[] ruleOut =
+        [
+            new() { Node = "w" },
+            new() { MaxConcurrency = 100 },
+            new() { RunAgainWhenLost = false },
+            new() { RunAgainWhenFailed = true },
+            new() { MaxAttempts = 1 },
+        ];
+
+        Assert.True(new MapOptions().AllowsBatches);
+        Assert.All(ruleOut, static options => Assert.False(options.AllowsBatches));
     }
 
     [Theory]

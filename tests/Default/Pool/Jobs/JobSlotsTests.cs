@@ -30,6 +30,29 @@ public sealed class JobSlotsTests
     }
 
     [Fact]
+    public void BatchedJobs_AreCountedApartFromOthers_WhileTheyWait()
+    {
+        JobTicket running = Enter(processors: 4);
+        Enter(priority: -1);
+        JobRequest batched = new()
+        {
+            Origin = "a@h",
+            OutputNode = "a@h",
+            Call = default,
+            Processors = 4,
+            IsBatched = true,
+        };
+        for (int i = 0; i < 3; i++)
+            slots.Enter(new JobTicket(batched, null));
+        Assert.Equal((4, 3), (slots.Waiting, slots.WaitingBatched));
+
+        slots.WithdrawLast(onlyBatched: true);
+        slots.Leave(running);
+
+        Assert.Equal((2, 1), (slots.Waiting, slots.WaitingBatched));
+    }
+
+    [Fact]
     public void Job_ThatNeedsMoreThanIsFree_IsNotOvertaken()
     {
         JobTicket small = Enter();
