@@ -203,7 +203,7 @@ start() {
         Release) command=(tests/Release/run.sh "${options[@]}") ;;
         *)
             file=${file%/*}/bin/Release/net10.0/$(basename "${file%.*}")
-            command=("$file" -noColor -noLogo "${filters[@]}" "${options[@]}")
+            command=("$file" -noColor -noLogo -diagnostics -longRunning 150 "${filters[@]}" "${options[@]}")
             [ -z "${PAXTOR_TEST_LIMIT:-}" ] || command=(timeout -v -k 10 "$PAXTOR_TEST_LIMIT" "${command[@]}")
             ;;
     esac
@@ -228,6 +228,8 @@ finish() {
     wait -n -p id "${!running[@]}"
     code=$? title=${running[$id]} log=$work/${running[$id]}
     unset "running[$id]"
+    # With the diagnostics that name a test that hangs, xUnit also prints the output of those that pass.
+    awk '!/^      / { passed = /\[PASS\]$/ } !passed' "$log" >"$log.short" && mv "$log.short" "$log"
     line=$(grep -aE 'Total: ([0-9]+, Errors: [0-9]+, Failed: [0-9]+|0$)' "$log" | tail -n 1)
     count() { if [[ $line =~ $1:\ ([0-9]+) ]]; then echo "${BASH_REMATCH[1]}"; else echo 0; fi; }
     skips=$(count Skipped)

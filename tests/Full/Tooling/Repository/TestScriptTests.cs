@@ -74,6 +74,18 @@ public sealed class TestScriptTests : IDisposable
     }
 
     [Fact]
+    public async Task LogOfAFailure_LacksTheOutputOfTestsThatPass()
+    {
+        const string Failure = "    B [FAIL]\n      Output:\n        the cause\n";
+        const string Passing = "    A [PASS]\n      Output:\n        noise\n";
+        Program("Default", "Unit", $"printf '{Passing}{Passing}{Failure}'; {Passes}; exit 1");
+
+        string output = await TypeAsync("! ./test.sh");
+
+        Assert.Contains($" s\n{Failure}Total", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task ProgramThatHangs_IsStopped_AndFails()
     {
         Program("Default", "Unit", "mkfifo never; read line <never");
@@ -165,7 +177,7 @@ public sealed class TestScriptTests : IDisposable
     private void Program(string tier, string name, string text)
     {
         User.Write(tree[$"tests/{tier}/{name}/{name}.Tests.csproj"], "");
-        Fake($"tests/{tier}/{name}/bin/Release/net10.0/{name}.Tests", $"shift 2; echo \"{name} $*\" >>calls; {text}");
+        Fake($"tests/{tier}/{name}/bin/Release/net10.0/{name}.Tests", $"shift 5; echo \"{name} $*\" >>calls; {text}");
     }
 
     private void Fake(string path, string text) => Script(path, $"#!/bin/sh\n{text}\n");
