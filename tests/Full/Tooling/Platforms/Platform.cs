@@ -248,16 +248,23 @@ public sealed class Wine() : Platform("win-x64")
         return program;
     }
 
+    /// <summary>Moves Wine's server, which makes the sockets of all programs, to a network namespace.</summary>
+    public async Task<T> InNamespaceAsync<T>(string space, Func<Task<T>> action)
+    {
+        try
+        {
+            await RestartServerAsync("ip", "netns", "exec", space);
+            return await action();
+        }
+        finally
+        {
+            await RestartServerAsync();
+        }
+    }
+
     public override async ValueTask DisposeAsync()
     {
-        if (server is not null)
-        {
-            // It takes Wine's services with it.
-            server.Signal(Signals.SIGINT);
-            await server.ExitAsync();
-            await server.DisposeAsync();
-        }
-
+        await StopServerAsync();
         await base.DisposeAsync();
     }
 
@@ -269,13 +276,7 @@ public sealed class Wine() : Platform("win-x64")
         Variables["WINEDLLOVERRIDES"] = "winedbg.exe=";
         Variables["WINEDEBUG"] = "-all";
         Variables["DOTNET_EnableWriteXorExecute"] = "0";
-        // Otherwise the first program would start the server and the services, which would keep its output open.
-        server = ChildProcess.Start("wineserver", ["--foreground", "--persistent"], SetVariables);
-        // The overrides decline the download of Mono and Gecko.
-        const string Boot =
-            "exec >/dev/null 2>&1; WINEDLLOVERRIDES='mscoree=;mshtml=' wineboot -i && wine winecfg -v win10";
-        await using ChildProcess boot = ChildProcess.Start("sh", ["-c", Boot], SetVariables);
-        Assert.Equal(0, await boot.ExitAsync());
+        await RestartServerAsync();
     }
 
     protected override async Task AddDotNetAsync()
@@ -285,4 +286,32 @@ public sealed class Wine() : Platform("win-x64")
     }
 
     protected override string[] CommandOf(TempFolder here, string program) => ["wine", $"{Published}/{program}.exe"];
+
+    /// <summary>
+    /// Otherwise the first program would start the server and the services, which would keep its output open.
+    /// </summary>
+    private async Task RestartServerAsync(params string[] launcher)
+    {
+        await StopServerAsync();
+        string[] command = [.. launcher, "wineserver", "--foreground", "--persistent"];
+        server = ChildProcess.Start(command[0], command[1..], SetVariables);
+        // A client that finds no server starts its own. Signal 0 only asks whether there is one.
+        // The overrides decline the download of Mono and Gecko.
+        const string Boot =
+            "exec >/dev/null 2>&1; until wineserver -k0; do :; done; "
+            + "WINEDLLOVERRIDES='mscoree=;mshtml=' wineboot -i && wine winecfg -v win10";
+        await using ChildProcess boot = ChildProcess.Start("sh", ["-c", Boot], SetVariables);
+        Assert.Equal(0, await boot.ExitAsync());
+    }
+
+    private async Task StopServerAsync()
+    {
+        if (server is null)
+            return;
+        // It takes Wine's services with it.
+        server.Signal(Signals.SIGINT);
+        await server.ExitAsync();
+        await server.DisposeAsync();
+        server = null;
+    }
 }

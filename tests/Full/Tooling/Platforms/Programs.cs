@@ -79,7 +79,7 @@ internal static class Programs
 
     /// <summary>
     /// Replaces a published library by a build in which Published/StandInKey.cs makes the keys, and a secret is proven
-    /// without TLS.
+    /// without TLS. As with TLS, that proof does not depend on addresses, which a tunnel changes.
     /// </summary>
     public static async Task ReplaceKeysAsync(string folder, string library)
     {
@@ -108,6 +108,7 @@ internal static class Programs
                         "new LoopbackSecurity(secrets[^1])",
                         StringComparison.Ordinal
                     )
+                    .Replace("EndPoint? listener) =>", "EndPoint? listener) => true ? [] :", StringComparison.Ordinal)
             );
         await DotNetAsync("build", $"{folder}/{library}", "-c", "Release");
         File.Copy(

@@ -41,6 +41,27 @@ public sealed class WineTests(Wine platform) : PlatformTests(platform), IClassFi
         Assert.True((code, text) == (0, "passed\n"), text);
     }
 
+    /// <summary>Without TLS, master and worker listen only on loopback addresses, each in its own namespace.</summary>
+    [Fact]
+    public async Task Pool_ThatItsHostCannotCall_UsesATunnel()
+    {
+        await using PodNetwork? network = await PodNetwork.TryMakeAsync();
+        Assert.SkipWhen(network is null, "Network namespaces need root and iproute2.");
+        await network.AddAsync("laptop");
+        await network.AddAsync("host");
+        string address = network.AddressOf("host");
+        await using Sshd sshd = await Sshd.StartAsync("", [address, Sshd.HostB], network.SpaceOf("host"));
+        await File.WriteAllTextAsync(Here[".hosts.paxtor"], Sshd.HostA);
+        string program = await Platform.BuildMixedAsync();
+
+        (int code, string text) = await ((Wine)Platform).InNamespaceAsync(network.SpaceOf("laptop"), () =>
+            Platform.RunInstalledAsync(Here, program, ["127.0.0.1", .. SshAt(address, sshd, program)])
+        );
+        await sshd.WhenIdleAsync();
+
+        Assert.True((code, text) == (0, $"pool@{Sshd.HostA} runs linux-x64\n"), text);
+    }
+
     [Fact]
     public async Task Pool_JobThatLacksALibraryForLinux_NamesTheRemedy()
     {
@@ -76,11 +97,14 @@ public sealed class WineTests(Wine platform) : PlatformTests(platform), IClassFi
         Assert.True(code == expected && text.Contains(message, StringComparison.Ordinal), $"{code}: {text}");
     }
 
-    protected override string[] SshTo(Sshd sshd, string program) =>
+    protected override string[] SshTo(Sshd sshd, string program) => SshAt(Sshd.HostA, sshd, program);
+
+    private string[] SshAt(string address, Sshd sshd, string program) =>
         [
             $"Z:{Platform.Installation}/dotnet.exe",
             program,
-            "client",
+            "ssh",
+            address,
             $"{sshd.Port}",
             Environment.UserName,
             sshd.KeyFile,

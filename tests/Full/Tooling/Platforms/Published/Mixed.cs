@@ -7,15 +7,28 @@ using Paxtor;
 using PoolApp;
 using Renci.SshNet;
 
-// Stands in for ssh.exe, which Wine lacks.
-if (args is ["client", string port, string user, string key, string host, string line])
+// Stands in for ssh.exe, which Wine lacks. It has its own address for the host, as with HostName in ssh_config.
+if (args is ["ssh", string address, string port, string user, string key, .. var options, _, string line])
 {
-    using SshClient client = new(host, int.Parse(port), user, new PrivateKeyFile(key));
+    using SshClient client = new(address, int.Parse(port), user, new PrivateKeyFile(key));
     // Wine has no elliptic curves.
     var exchanges = client.ConnectionInfo.KeyExchangeAlgorithms;
     foreach (string name in exchanges.Keys.Except(["diffie-hellman-group14-sha256"]).ToArray())
         exchanges.Remove(name);
     client.Connect();
+    // Each is -R PORT:[ADDRESS]:PORT.
+    foreach (string[] parts in options.Chunk(2).Select(static option => option[1].Split(':')))
+    {
+        ForwardedPortRemote forward = new(
+            "127.0.0.1",
+            uint.Parse(parts[0]),
+            parts[1].Trim('[', ']'),
+            uint.Parse(parts[2])
+        );
+        client.AddForwardedPort(forward);
+        forward.Start();
+    }
+
     using SshCommand command = client.CreateCommand(line);
     Task running = command.ExecuteAsync();
     Task printing = Task.Run(() => command.OutputStream.CopyTo(Console.OpenStandardOutput()));
