@@ -81,15 +81,21 @@ internal sealed class JobSlots(WorkerResources resources, RunQueueStatistics que
     }
 
     /// <summary>Takes the last job out of the line that another member may run. Null if there is none.</summary>
+    /// <param name="onlyBatched">
+    /// Takes a batched job, unless it is ahead of one with a lower priority. That one would get the next free slot, and
+    /// so an urgent map would run one job after each long job of others.
+    /// </param>
     public JobTicket? WithdrawLast(bool onlyBatched = false)
     {
         JobTicket? last = null;
         lock (gate)
         {
             (int, long) order = (int.MinValue, 0);
+            int? lowest = waiting.UnorderedItems.Min(static w => (int?)w.Element.Request.Priority);
             foreach ((JobTicket ticket, (int, long) at) in waiting.UnorderedItems)
             {
-                bool mayGo = onlyBatched ? ticket.Request.IsBatched : ticket.Request.MayBeGivenBack;
+                JobRequest request = ticket.Request;
+                bool mayGo = onlyBatched ? request.IsBatched && request.Priority == lowest : request.MayBeGivenBack;
                 if (mayGo && at.CompareTo(order) > 0)
                     (last, order) = (ticket, at);
             }

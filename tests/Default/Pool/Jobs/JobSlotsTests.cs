@@ -30,10 +30,10 @@ public sealed class JobSlotsTests
     }
 
     [Fact]
-    public void BatchedJobs_AreCountedApartFromOthers_WhileTheyWait()
+    public void BatchedJobs_AreCountedApart_AndKeepTheirPlaceBeforeALowerPriority()
     {
         JobTicket running = Enter(processors: 4);
-        Enter(priority: -1);
+        JobTicket low = Enter(priority: -1);
         JobRequest batched = new()
         {
             Origin = "a@h",
@@ -46,10 +46,12 @@ public sealed class JobSlotsTests
             slots.Enter(new JobTicket(batched, null));
         Assert.Equal((4, 3), (slots.Waiting, slots.WaitingBatched));
 
-        slots.WithdrawLast(onlyBatched: true);
+        Assert.Null(slots.WithdrawLast(onlyBatched: true));
+        slots.Withdraw(low);
+        Assert.NotNull(slots.WithdrawLast(onlyBatched: true));
         slots.Leave(running);
 
-        Assert.Equal((2, 1), (slots.Waiting, slots.WaitingBatched));
+        Assert.Equal((1, 1), (slots.Waiting, slots.WaitingBatched));
     }
 
     [Fact]
