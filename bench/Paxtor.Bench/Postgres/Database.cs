@@ -53,6 +53,16 @@ internal sealed class Database : IAsyncDisposable
         return (long)(await command.ExecuteScalarAsync())!;
     }
 
+    /// <summary>Returns how often a page of the engine's tables or indexes was read, also from the cache.</summary>
+    public async Task<long> CountPagesAsync()
+    {
+        await using NpgsqlCommand command = source.CreateCommand(
+            "SELECT sum(pg_stat_get_blocks_fetched(oid))::bigint FROM pg_class "
+                + "WHERE relnamespace = 'paxtor'::regnamespace"
+        );
+        return (long)(await command.ExecuteScalarAsync())!;
+    }
+
     /// <summary>Returns the size of each table of the engine with its indexes, in KiB.</summary>
     public async Task<List<(string Table, long KiB)>> ReadSizesAsync()
     {

@@ -4,14 +4,14 @@ namespace Paxtor.Bench.Postgres;
 
 /// <summary>
 /// Measures what Paxtor costs the PostgreSQL server that is its engine. The parts are <c>idle</c>, <c>growth</c>,
-/// <c>fresh</c> (growth with a new key for each pair), <c>transaction</c> and <c>nodes</c>. Each has a new
+/// <c>fresh</c> (growth with a new key for each pair), <c>transaction</c>, <c>nodes</c> and <c>hot</c>. Each has a new
 /// server. The suite <c>distributed</c> measures the throughput.
 /// </summary>
 internal sealed class PostgresSuite : ISuite
 {
     public string Name => "postgres";
 
-    public IReadOnlyList<string> Parts => ["idle", "growth", "fresh", "transaction", "nodes"];
+    public IReadOnlyList<string> Parts => ["idle", "growth", "fresh", "transaction", "nodes", "hot"];
 
     public void Check(BenchOptions options)
     {
@@ -34,6 +34,11 @@ internal sealed class PostgresSuite : ISuite
         await AddAsync("nodes", "Unrelated locks with commit_delay=5000", LoadRow.Columns, d =>
             SlowCommits.MeasureAsync(d, options)
         );
+        if (options.IsChosen("hot"))
+        {
+            List<HotKeyRow> rows = await HotKey.MeasureAsync().ToListAsync();
+            report.Add($"{Name}-hot", "One key while another transaction stays open", rows, HotKeyRow.Columns);
+        }
 
         async Task AddAsync<T>(
             string part,
