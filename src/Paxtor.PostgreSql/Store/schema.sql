@@ -209,7 +209,8 @@ END $$;
 -- The comparison of any range. Targets and operators have the numbers of Paxtor.Coordination.
 --
 -- The target -1 makes a visible revision durable: by the end of the caller's commit, it is. That has no routine of its
--- own, since "pg_restore --clean" of an older dump fails if the schema has one more.
+-- own, since "pg_restore --clean" of an older dump fails if the schema has one more. Nor has the target -2, which
+-- holds if the schema needs no update.
 CREATE OR REPLACE FUNCTION {schema}.paxtor_holds(
   c bigint, first bytea, stop bytea, target integer, op integer, number bigint, operand bytea
 ) RETURNS boolean LANGUAGE plpgsql AS $$
@@ -231,6 +232,8 @@ BEGIN
       WHEN SQLSTATE 'PX004' OR serialization_failure THEN NULL; -- The second says that the writer has committed.
       WHEN insufficient_privilege THEN PERFORM pg_logical_emit_message(true, 'paxtor', ''); -- needs no right to write
     END;
+    RETURN true;
+  ELSIF target = -2 THEN
     RETURN true;
   END IF;
   RETURN coalesce(
@@ -275,7 +278,11 @@ END $$;
 
 -- Runs a batch of transactions, which the node has compiled to steps: see Batch.cs. It commits before it answers, so a
 -- client that stops reading holds no lock. numbers has one entry for each step, then the first step that did not run.
--- items has one for each step, then a null, by which nodes tell that no rewrite hides rows from a read.
+-- items has one for each step, then a further one, by which nodes tell that no rewrite hides rows from a read.
+--
+-- args may continue beyond the steps, where the routines of earlier releases do not look. The next entry is -1 if the
+-- batch may be answered before its flush; if it is, its revision is appended to numbers. A positive entry is such a
+-- revision, which this batch flushes. See StoreRoutines.cs.
 --
 -- While any transaction of the database stays open, the old versions of a row pile up before the newest. So the head
 -- is found by scanning the index backwards, for which the planner needs a range.
@@ -308,6 +315,8 @@ DECLARE
   released bytea[] := '{}';
   successors bytea;
   pending bigint;
+  deferred bigint := args[steps + 1];
+  defers boolean;
   head tid;
   e record;
   longest integer := 0;
@@ -583,14 +592,22 @@ BEGIN
     IF successors IS NOT NULL OR topics >= 4 THEN
       events := events || coalesce(successors, '');
       done := pg_notify('paxtor_' || to_hex(c), last || ' ' || topics || ' ' || hint) IS NULL;
-    ELSE
+    ELSIF deferred = -1 THEN
+      defers := true;
+    ELSIF began = known OR began = deferred AND deferred = known + 1 THEN
       -- No other node has written since this one last looked, so probably none waits for the lock.
-      flushes := flushes OR began = known;
+      flushes := true;
     END IF;
     IF topics > 0 THEN
       INSERT INTO {schema}.paxtor_changes VALUES (c, last, topics, events);
     END IF;
     IF flushes THEN
+      IF deferred > 0 THEN
+        DELETE FROM {schema}.paxtor_changes WHERE cluster = ~c AND revision = deferred;
+        IF NOT FOUND THEN
+          RAISE SQLSTATE 'PX003' USING MESSAGE = 'A release may be lost: the server has restarted.';
+        END IF;
+      END IF;
       COMMIT;
       RETURN;
     END IF;
@@ -606,19 +623,26 @@ BEGIN
     INSERT INTO {schema}.paxtor_changes VALUES (~c, pending, 0, '{}');
     SET LOCAL synchronous_commit = off;
   END IF;
+  IF defers THEN
+    numbers := numbers || pending;
+    COMMIT;
+    RETURN;
+  END IF;
   COMMIT;
   SET TRANSACTION ISOLATION LEVEL READ COMMITTED;
   IF current_setting('paxtor.configured', true) IS DISTINCT FROM 'on' THEN
     PERFORM {schema}.paxtor_configure(true);
   END IF;
-  IF pending IS NULL THEN
+  deferred := nullif(greatest(deferred, 0), 0);
+  IF pending IS NULL AND deferred IS NULL THEN
     done := began = known OR {schema}.paxtor_holds(c, NULL, NULL, -1, 0, began, NULL);
   ELSE
     SET LOCAL lock_timeout = 0;
     BEGIN
-      DELETE FROM {schema}.paxtor_changes WHERE cluster = ~c AND revision = pending;
-      IF NOT FOUND THEN
-        RAISE 'another program has changed paxtor_changes';
+      DELETE FROM {schema}.paxtor_changes WHERE cluster = ~c AND revision IN (pending, deferred);
+      GET DIAGNOSTICS n = ROW_COUNT;
+      IF n < num_nonnulls(pending, deferred) THEN
+        RAISE 'the server has restarted, or another program has changed paxtor_changes';
       END IF;
     EXCEPTION WHEN OTHERS THEN -- Nodes take most errors for proof that nothing was committed.
       RAISE SQLSTATE 'PX003' USING MESSAGE = 'A write may not be durable: ' || SQLERRM;

@@ -41,6 +41,12 @@ internal sealed class Batch
     /// <summary>See <see cref="ChangeHint.Keys"/>.</summary>
     public List<int>? ChangedKeys { get; private set; } = [];
 
+    /// <summary>Whether the server may answer before the batch is durable.</summary>
+    public bool MayDeferFlush { get; set; }
+
+    /// <summary>The <see cref="DeferredRevision"/> of an earlier batch that this one makes durable, or 0.</summary>
+    public long FlushedRevision { get; set; }
+
     /// <summary>The numeric result of each step; see <see cref="StepKind"/>.</summary>
     public long[] Numbers { get; set; } = [];
 
@@ -48,10 +54,16 @@ internal sealed class Batch
     public byte[]?[] Found { get; set; } = [];
 
     /// <summary>The first step that did not run. A large answer or a failed lock run stops a batch early.</summary>
-    public int StoppedAt => (int)Numbers[^1] - 1;
+    public int StoppedAt => (int)Numbers[Count] - 1;
+
+    /// <summary>Its last revision if it was answered before it was durable; otherwise null.</summary>
+    public long? DeferredRevision => Numbers.Length > Count + 1 ? Numbers[^1] : null;
 
     /// <summary>Whether it only reads, and the routine of an earlier release has not locked the tables first.</summary>
     public bool MayMissRows => !Writes && Found.Length == Count;
+
+    /// <summary>Returns the arguments of the steps, and then those that earlier releases' routines ignore.</summary>
+    public List<long> AllArgs() => [.. Args, MayDeferFlush ? -1 : FlushedRevision];
 
     /// <summary>Adds a step, and returns its index.</summary>
     public int Add(

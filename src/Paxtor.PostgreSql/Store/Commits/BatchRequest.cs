@@ -1,3 +1,6 @@
+using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
+
 namespace Paxtor.PostgreSql;
 
 /// <summary>A request that is sent in a <see cref="Batch"/>.</summary>
@@ -5,8 +8,11 @@ internal abstract class BatchRequest : Request
 {
     public int FirstStep { get; protected set; }
 
-    /// <summary>Whether its answer leaves the caller waiting for a lock, so that no request follows soon.</summary>
+    /// <summary>Whether no request follows its answer soon, as when that leaves the caller waiting for a lock.</summary>
     public bool LeavesCallerWaiting { get; protected set; }
+
+    /// <summary>See <see cref="Transaction.Ordered"/>. Its caller does not wait for the flush if it has one.</summary>
+    public virtual LoopCompletion<bool>? Ordered => null;
 
     /// <summary>Adds its steps, and makes the last one jump to the next request.</summary>
     public void AddTo(Batch batch)

@@ -29,6 +29,7 @@ internal sealed class BatchSender : IDisposable
     private readonly LoopTimer delayTimer;
     private Batch sent = new();
     private long sentAt;
+    private long endedAt;
 
     public BatchSender(EventLoop loop, StoreConnection connection, Action<ChangeHint, int> onCommitted)
     {
@@ -68,7 +69,8 @@ internal sealed class BatchSender : IDisposable
         if (idle is null)
             return;
 
-        TimeSpan wait = delay.Remaining();
+        bool isOnlyFlush = requests.Count == 1 && requests[0] is DeferredFlush;
+        TimeSpan wait = isOnlyFlush ? DeferredFlush.MaxDelay - loop.Time.GetElapsedTime(endedAt) : delay.Remaining();
         if (wait > TimeSpan.Zero)
             delayTimer.Arm(wait);
         else
@@ -80,6 +82,7 @@ internal sealed class BatchSender : IDisposable
         delayTimer.Cancel();
         Batch batch = new();
         requests.InFlight = Fill(batch);
+        batch.MayDeferFlush = AreAllReleases(requests.InFlight);
         sent = batch;
         sentAt = loop.Time.GetTimestamp();
         idle.Send((routines, known) => routines.Commit(batch, known), onBatchEnded);
@@ -107,42 +110,66 @@ internal sealed class BatchSender : IDisposable
         return count;
     }
 
+    private bool AreAllReleases(int count)
+    {
+        for (int i = 0; i < count; i++)
+        {
+            if (requests[i].Ordered is null)
+                return false;
+        }
+
+        return true;
+    }
+
     private void OnBatchEnded(CallFailure? failure)
     {
-        long endedAt = loop.Time.GetTimestamp();
+        endedAt = loop.Time.GetTimestamp();
         EngineMetrics.BatchDuration.Record(loop.Time.GetElapsedTime(sentAt, endedAt).TotalSeconds);
         if (sent.Writes)
             writeFailures.Record(failure?.Kind);
-        if (failure is null)
-        {
-            CompleteRequests(endedAt);
-        }
-        else
+        if (failure is not null)
         {
             delay.OnBatchFailed(endedAt);
             requests.FailInFlight(failure);
+            return;
         }
+
+        BatchRequest[] answered = TakeAnswered();
+        if (sent.DeferredRevision is null)
+            Complete(sent, answered);
+        else
+            DeferFlush(answered);
+        delay.OnBatchAnswered(sentAt, endedAt, answered.Count(static r => !r.LeavesCallerWaiting));
+        EngineMetrics.Requests.Add(answered.Count(static r => r is not DeferredFlush));
     }
 
-    /// <summary>Completes the requests that ran. If the server stopped early, the rest go in the next batch.</summary>
-    private void CompleteRequests(long endedAt)
+    /// <summary>Removes the requests that ran. If the server stopped early, the rest go in the next batch.</summary>
+    private BatchRequest[] TakeAnswered()
+    {
+        int count = 0;
+        while (count < requests.InFlight && requests[count].FirstStep < sent.StoppedAt)
+            count++;
+        BatchRequest[] answered = new BatchRequest[count];
+        for (int i = 0; i < count; i++)
+            answered[i] = requests[i];
+        requests.RemoveAnswered(count);
+        return answered;
+    }
+
+    /// <summary>Lets the callers of releases continue, and leaves their results until the next batch.</summary>
+    private void DeferFlush(BatchRequest[] releases)
+    {
+        foreach (BatchRequest release in releases)
+            release.Ordered!.TrySetResult(true);
+        requests.AddFirst(new DeferredFlush(sent, releases, Complete) { Deadline = releases[0].Deadline });
+    }
+
+    /// <summary>Completes the requests of a batch that is durable.</summary>
+    private void Complete(Batch batch, BatchRequest[] answered)
     {
         long revision = 0;
-        int answered = 0;
-        int unblockedCallers = 0;
-        while (answered < requests.InFlight && requests[answered].FirstStep < sent.StoppedAt)
-        {
-            BatchRequest request = requests[answered];
-            long revisionAfter = request.Complete(sent);
-            revision = Math.Max(revision, revisionAfter);
-            if (!request.LeavesCallerWaiting)
-                unblockedCallers++;
-            answered++;
-        }
-
-        delay.OnBatchAnswered(sentAt, endedAt, unblockedCallers);
-        EngineMetrics.Requests.Add(answered);
-        requests.RemoveAnswered(answered);
-        onCommitted(new ChangeHint(revision, sent.ChangedGroups, sent.ChangedKeys), sent.Writes ? answered : 0);
+        foreach (BatchRequest request in answered)
+            revision = Math.Max(revision, request.Complete(batch));
+        onCommitted(new ChangeHint(revision, batch.ChangedGroups, batch.ChangedKeys), batch.Writes ? answered.Length : 0);
     }
 }

@@ -29,6 +29,8 @@ internal sealed class TransactionRequest(EventLoop loop, Transaction transaction
 
     public override bool Writes => !transaction.IsReadOnly;
 
+    public override LoopCompletion<bool>? Ordered => transaction.Ordered;
+
     /// <summary>Records that it is sent as one step of a run.</summary>
     public void Join(LockRun run, int step)
     {

@@ -53,6 +53,15 @@ internal sealed class RequestQueue<T> : IDisposable
         isArmed = true;
     }
 
+    /// <summary>Adds a request that continues an answered one, and has its deadline. None may be in flight.</summary>
+    public void AddFirst(T request)
+    {
+        requests.Insert(0, request);
+        if (!isArmed)
+            timer.Arm(loop.Time.Until(request.Deadline));
+        isArmed = true;
+    }
+
     /// <summary>Removes the first requests. The others that were sent did not run, and wait again.</summary>
     public void RemoveAnswered(int count)
     {

@@ -74,7 +74,7 @@ internal sealed class StoreRoutines : IDisposable
             Run($"SELECT {schema}.paxtor_configure(false)");
     }
 
-    /// <summary>Runs a batch and stores its results in it. All that it wrote or read is then durable.</summary>
+    /// <summary>Runs a batch and stores its results in it. They are durable, unless it deferred its flush.</summary>
     /// <remarks>
     /// <para>No node may see a revision that a crash could take back, or a lock would be granted twice. Flushing the
     /// WAL under the cluster's lock ensures that, and <c>paxtor_commit</c> does so for changes of leases and for a sole
@@ -89,6 +89,8 @@ internal sealed class StoreRoutines : IDisposable
     /// so the reader's own commit flushes the WAL.</item>
     /// <item><see cref="Execute"/> returns nothing until the server has confirmed that final commit.</item>
     /// </list>
+    /// <para>A batch of releases for which nobody waits ends after step 1, and the node's next batch does step 2 for
+    /// both: see <see cref="DeferredFlush"/>. Step 3 covers the time between them.</para>
     /// <para>Notifications leave in step 1, so that a waiter's poll overlaps the flush. That is why a
     /// <see cref="ChangeHint"/> only ever triggers a poll.
     /// <c>paxtor_configure</c> overrides a <c>synchronous_commit</c> of <c>off</c> or <c>local</c>.</para>
@@ -113,7 +115,7 @@ internal sealed class StoreRoutines : IDisposable
         Set(commit, 5, batch.Kinds);
         Set(commit, 6, batch.Modes);
         Set(commit, 7, batch.Jumps);
-        Set(commit, 8, batch.Args);
+        Set(commit, 8, batch.AllArgs());
         Set(commit, 9, batch.Keys);
         Set(commit, 10, batch.Stops);
         Set(commit, 11, batch.Values);

@@ -17,7 +17,7 @@ internal sealed partial class SchemaSetup(NpgsqlConnection connection, EngineSet
             // The older routine takes this for a comparison that fails.
             object? isCurrent = connection.Run(
                 TimeoutSeconds,
-                $"SELECT {schema}.paxtor_holds(0, NULL, NULL, -1, 0, 1, NULL)"
+                $"SELECT {schema}.paxtor_holds(0, NULL, NULL, -2, 0, 1, NULL)"
             );
             if (isCurrent is true)
                 return;
