@@ -9,6 +9,15 @@ public static class PostgreSqlEngineScript
 {
     private const int MaxNameBytes = 63;
 
+    /// <summary>
+    /// The cluster and the queue of a lock's entry, or null for other rows. The queue is the key without its last 16
+    /// bytes, and at most 1,984 bytes. The index and its queries must spell this alike, and it cannot be a function:
+    /// see <c>paxtor_holds</c>.
+    /// </summary>
+    private const string Queue =
+        "CASE WHEN substr(key, 1, 13) = 'paxtor/locks/' "
+        + "THEN int8send(cluster) || substr(key, -15, least(length(key), 2000)) END";
+
     /// <summary>Returns the setup script for an administrator to run. The script is idempotent.</summary>
     /// <param name="schema">The schema; see <see cref="PostgreSqlEngineOptions.Schema"/>.</param>
     /// <param name="user">
@@ -62,7 +71,7 @@ public static class PostgreSqlEngineScript
     internal static string Read(string name, string schema)
     {
         using StreamReader file = new(typeof(PostgreSqlEngineScript).Assembly.GetManifestResourceStream(name)!);
-        return file.ReadToEnd().Replace("{schema}", Statements.Quote(schema), StringComparison.Ordinal);
+        return file.ReadToEnd().Replace("{queue}", Queue, StringComparison.Ordinal).Replace("{schema}", Statements.Quote(schema), StringComparison.Ordinal);
     }
 
     /// <summary>Returns why a name cannot be the schema, as the end of a sentence; or null.</summary>

@@ -234,7 +234,7 @@ BEGIN
     END;
     RETURN true;
   ELSIF target = -2 THEN
-    RETURN true;
+    RETURN to_regclass('{schema}.paxtor_kv_queue') IS NOT NULL;
   END IF;
   RETURN coalesce(
     (SELECT bool_and(CASE op WHEN 0 THEN sign = 0 WHEN 1 THEN sign > 0 WHEN 2 THEN sign < 0 ELSE sign <> 0 END)
@@ -282,7 +282,8 @@ END $$;
 --
 -- args may continue beyond the steps, where the routines of earlier releases do not look. The next entry is -1 if the
 -- batch may be answered before its flush; if it is, its revision is appended to numbers. A positive entry is such a
--- revision, which this batch flushes. See StoreRoutines.cs.
+-- revision, which this batch flushes. See StoreRoutines.cs. Then follows, for each step, the floor of its lock's queue,
+-- or 0. The last of items has the new floors. See QueueFloors.cs.
 --
 -- While any transaction of the database stays open, the old versions of a row pile up before the newest. So the head
 -- is found by scanning the index backwards, for which the planner needs a range.
@@ -313,6 +314,7 @@ DECLARE
   events bytea[] := '{}';
   topics integer := 0;
   released bytea[] := '{}';
+  floors bigint[];
   successors bytea;
   pending bigint;
   deferred bigint := args[steps + 1];
@@ -379,7 +381,12 @@ BEGIN
         SELECT created, modified INTO n, m FROM {schema}.paxtor_kv WHERE cluster = c AND key = k;
         done := coalesce(CASE modes[i] WHEN 1 THEN n ELSE m END, 0) = args[i];
       ELSIF kind = 4 THEN -- IsEmpty
-        PERFORM FROM {schema}.paxtor_kv WHERE cluster = c AND key >= keys[i] AND key < stops[i] LIMIT 1;
+        n := args[steps + 1 + i];
+        IF n > 0 THEN
+          PERFORM FROM {schema}.paxtor_kv WHERE {queue} = int8send(c) || keys[i] AND created >= n LIMIT 1;
+        ELSE
+          PERFORM FROM {schema}.paxtor_kv WHERE cluster = c AND key >= keys[i] AND key < stops[i] LIMIT 1;
+        END IF;
         done := NOT FOUND;
       ELSE -- Holds
         done := {schema}.paxtor_holds(c, keys[i], stops[i], modes[i] & 7, modes[i] >> 3, args[i], vals[i]);
@@ -412,13 +419,21 @@ BEGIN
           topics := topics | modes[i];
           IF modes[i] = 1 THEN
             released := released || keys[i];
+            floors := floors || args[steps + 1 + i];
           END IF;
         END IF;
       END IF;
 
     ELSIF kind <= 11 THEN -- reads
+      n := args[steps + 1 + i];
       IF room < 0 THEN
         item := NULL;
+      ELSIF kind = 8 AND n > 0 THEN -- GetNewest
+        SELECT {schema}.paxtor_item(key, value, created, modified, version, lease) INTO item FROM {schema}.paxtor_kv
+          WHERE {queue} = int8send(c) || keys[i] AND created BETWEEN n AND args[i] ORDER BY created DESC LIMIT 1;
+      ELSIF kind = 9 AND n > 0 THEN -- GetOldest
+        SELECT {schema}.paxtor_item(key, value, created, modified, version, lease) INTO item FROM {schema}.paxtor_kv
+          WHERE {queue} = int8send(c) || keys[i] AND created BETWEEN n AND args[i] ORDER BY created LIMIT 1;
       ELSIF kind = 8 THEN -- GetNewest
         SELECT * INTO e FROM {schema}.paxtor_kv
           WHERE cluster = c AND key >= keys[i] AND key < stops[i] AND created <= args[i] ORDER BY created DESC LIMIT 1;
@@ -449,10 +464,11 @@ BEGIN
       SELECT array_agg(newest.item), bool_or((newest.item IS NOT NULL OR u.stop IS NULL) AND (
           SELECT true FROM {schema}.paxtor_kv t WHERE t.cluster = c AND t.key = u.key))
         INTO read, done
-        FROM unnest(keys[i:j], stops[i:j]) u (key, stop) LEFT JOIN LATERAL (
+        FROM unnest(keys[i:j], stops[i:j], args[steps + 1 + i:steps + 1 + j]) u (key, stop, floor) LEFT JOIN LATERAL (
           SELECT {schema}.paxtor_item(coalesce(long_key, key), value, created, modified, version, lease) AS item
           FROM (SELECT * FROM {schema}.paxtor_kv t
-            WHERE t.cluster = c AND t.key >= substr(u.key, 1, length(u.key) - 16) AND t.key < u.stop
+            WHERE u.stop IS NOT NULL AND {queue} = int8send(c) || substr(u.key, 1, length(u.key) - 16)
+              AND t.created >= coalesce(u.floor, 0)
             ORDER BY t.created DESC LIMIT 1) entry OFFSET 0) newest ON true;
       EXIT WHEN done;
       items[i:j] := read;
@@ -476,6 +492,7 @@ BEGIN
       EXIT WHEN array_position(places, NULL) > 0;
       DELETE FROM {schema}.paxtor_kv WHERE ctid = ANY (places);
       released := released || keys[i:j];
+      floors := floors || args[steps + 1 + i:steps + 1 + j];
       events := events || item;
       topics := topics | 1;
       numbers[i] := last;
@@ -576,17 +593,23 @@ BEGIN
       NULL; -- No waiter watches any of the keys.
     ELSIF cardinality(released) = 1 THEN -- The statement for several takes longer to start.
       k := substr(released[1], 1, length(released[1]) - 16);
-      SELECT min(created) INTO n FROM {schema}.paxtor_kv
-        WHERE cluster = c AND key > substr(k, 1, 2000) AND key < substr(k, 1, 2000) || decode(repeat('ff', 49), 'hex');
-      IF n IS NOT NULL THEN
-        successors := {schema}.paxtor_item(k, '', n, 0, 0, 0);
+      SELECT created INTO n FROM {schema}.paxtor_kv
+        WHERE {queue} = int8send(c) || substr(k, 1, 1984) AND created >= coalesce(floors[1], 0)
+        ORDER BY created ASC LIMIT 1;
+      items[steps + 1] := {schema}.paxtor_item(k, '', coalesce(n, last + 1), 0, 0, 0);
+      IF FOUND THEN
+        successors := items[steps + 1];
       END IF;
     ELSIF cardinality(released) > 1 THEN
-      SELECT string_agg({schema}.paxtor_item(q, '', first, 0, 0, 0), '') INTO successors
-        FROM (SELECT DISTINCT substr(r, 1, length(r) - 16) FROM unnest(released) r) queues (q), LATERAL (
-          SELECT min(created) AS first FROM {schema}.paxtor_kv
-          WHERE cluster = c AND key > substr(q, 1, 2000)
-            AND key < substr(q, 1, 2000) || decode(repeat('ff', 49), 'hex')) f;
+      SELECT string_agg({schema}.paxtor_item(q, '', first, 0, 0, 0), ''),
+          string_agg({schema}.paxtor_item(q, '', coalesce(first, last + 1), 0, 0, 0), '')
+        INTO successors, item
+        FROM (SELECT DISTINCT substr(r, 1, length(r) - 16), f FROM unnest(released, floors) u (r, f)) queues (q, floor)
+        LEFT JOIN LATERAL (
+          SELECT created AS first FROM {schema}.paxtor_kv
+          WHERE {queue} = int8send(c) || substr(q, 1, 1984) AND created >= coalesce(floor, 0)
+          ORDER BY created ASC LIMIT 1) oldest ON true;
+      items[steps + 1] := item;
     END IF;
     -- A notification wakes every listener of the database, so a release sends one only if its queue has more entries.
     IF successors IS NOT NULL OR topics >= 4 THEN
@@ -712,4 +735,10 @@ BEGIN
     RETURN NEXT;
   END IF;
 END $$;
+
+-- The entries of each lock's queue, in their order. It comes last, since building it holds up all writes.
+IF to_regclass('{schema}.paxtor_kv_queue') IS NULL THEN
+  SET LOCAL lock_timeout = 500;
+  CREATE INDEX paxtor_kv_queue ON {schema}.paxtor_kv (({queue}), created) WHERE {queue} IS NOT NULL;
+END IF;
 END $setup$;

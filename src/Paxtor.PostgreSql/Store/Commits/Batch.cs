@@ -62,8 +62,31 @@ internal sealed class Batch
     /// <summary>Whether it only reads, and the routine of an earlier release has not locked the tables first.</summary>
     public bool MayMissRows => !Writes && Found.Length == Count;
 
+    /// <summary>The queues that it has left, for <see cref="QueueFloors"/>; null with earlier routines.</summary>
+    public byte[]? NewFloors => Found.ElementAtOrDefault(Count);
+
+    /// <summary>The <see cref="QueueFloors">floor</see> of each step, or 0.</summary>
+    private List<long> Floors { get; } = [];
+
     /// <summary>Returns the arguments of the steps, and then those that earlier releases' routines ignore.</summary>
-    public List<long> AllArgs() => [.. Args, MayDeferFlush ? -1 : FlushedRevision];
+    public List<long> AllArgs() => [.. Args, MayDeferFlush ? -1 : FlushedRevision, .. Floors];
+
+    /// <summary>Lets the steps that read or leave a lock's queue begin at its floor. After the last step.</summary>
+    public void UseFloors(QueueFloors known)
+    {
+        for (int i = 0; i < Count; i++)
+        {
+            Floors.Add(
+                (StepKind)Kinds[i] switch
+                {
+                    StepKind.IsEmpty or StepKind.GetNewest or StepKind.GetOldest => known.OfRange(Keys[i]!, Stops[i]!),
+                    StepKind.DeleteKey when Modes[i] == (int)KeyGroups.Locks => known.OfEntry(Keys[i]!),
+                    StepKind.EnterAll or StepKind.LeaveAll => known.OfEntry(Keys[i]!),
+                    _ => 0,
+                }
+            );
+        }
+    }
 
     /// <summary>Adds a step, and returns its index.</summary>
     public int Add(

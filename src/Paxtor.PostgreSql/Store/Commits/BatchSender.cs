@@ -18,6 +18,7 @@ internal sealed class BatchSender : IDisposable
     private readonly RequestQueue<BatchRequest> requests;
     private readonly BatchDelay delay;
     private readonly WriteFailures writeFailures;
+    private readonly QueueFloors floors = new();
 
     /// <summary>Called after each batch, with the most revisions that it may have made.</summary>
     private readonly Action<ChangeHint, int> onCommitted;
@@ -83,6 +84,7 @@ internal sealed class BatchSender : IDisposable
         Batch batch = new();
         requests.InFlight = Fill(batch);
         batch.MayDeferFlush = AreAllReleases(requests.InFlight);
+        batch.UseFloors(floors);
         sent = batch;
         sentAt = loop.Time.GetTimestamp();
         idle.Send((routines, known) => routines.Commit(batch, known), onBatchEnded);
@@ -167,6 +169,7 @@ internal sealed class BatchSender : IDisposable
     /// <summary>Completes the requests of a batch that is durable.</summary>
     private void Complete(Batch batch, BatchRequest[] answered)
     {
+        floors.Learn(batch);
         long revision = 0;
         foreach (BatchRequest request in answered)
             revision = Math.Max(revision, request.Complete(batch));

@@ -8,6 +8,11 @@ internal sealed partial class SchemaSetup(NpgsqlConnection connection, EngineSet
 {
     private const int TimeoutSeconds = 30;
 
+    /// <summary>Indexing a table of this size holds up the cluster's writes for well under a second.</summary>
+    private const int MaxIndexedMebibytes = 64;
+
+    private const string TooLarge = "writes would pause while the large table paxtor_kv gets a new index";
+
     /// <summary>The routines of all releases serve the nodes of all releases, so a failure only costs speed.</summary>
     public void UpdateRoutines()
     {
@@ -21,6 +26,17 @@ internal sealed partial class SchemaSetup(NpgsqlConnection connection, EngineSet
             );
             if (isCurrent is true)
                 return;
+            object? isLarge = connection.Run(
+                TimeoutSeconds,
+                $"SELECT pg_relation_size('{schema}.paxtor_kv') > {MaxIndexedMebibytes << 20} "
+                    + $"AND to_regclass('{schema}.paxtor_kv_queue') IS NULL"
+            );
+            if (isLarge is true)
+            {
+                LogNotUpdated(log, TooLarge, settings.Schema);
+                return;
+            }
+
             RunScript();
             LogUpdated(log, settings.Schema);
         }
@@ -57,7 +73,7 @@ internal sealed partial class SchemaSetup(NpgsqlConnection connection, EngineSet
     [LoggerMessage(
         EventId = 974,
         Level = LogLevel.Warning,
-        Message = "The routines in PostgreSQL are from an earlier release, and slow with many nodes. This node cannot "
+        Message = "The routines in PostgreSQL are from an earlier release, and slower. This node cannot "
             + "update them: {Reason}. Have an administrator run the output of "
             + "'paxtor postgres script --schema {Schema}'."
     )]

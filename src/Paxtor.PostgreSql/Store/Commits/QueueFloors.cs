@@ -1,0 +1,44 @@
+using Paxtor.Coordination;
+
+namespace Paxtor.PostgreSql;
+
+/// <summary>
+/// Remembers for the locks that this node has released a revision below which their queues have no entries. Reads begin
+/// at that floor, and so pass over the dead entries that an open transaction keeps in the table. On the loop.
+/// </summary>
+/// <remarks>
+/// A floor stays true, since new entries get higher revisions, and a server that has lost durable commits removes all
+/// entries. So it does not matter which nodes and routines have used the queue since.
+/// </remarks>
+internal sealed class QueueFloors
+{
+    /// <summary>With more, all are forgotten, which costs each lock one pair at the full price.</summary>
+    public const int MaxQueues = 4096;
+
+    private readonly Dictionary<StoreKey, long> floors = [];
+
+    /// <summary>Returns the floor of the queue that an entry belongs to, or 0.</summary>
+    public long OfEntry(byte[] entry) => floors.GetValueOrDefault(new StoreKey(entry[..^LockRun.SuffixBytes]));
+
+    /// <summary>Returns the floor of a range that is a whole queue, or 0.</summary>
+    public long OfRange(byte[] start, byte[] stop)
+    {
+        StoreKey queue = new(start);
+        bool isKnown = floors.TryGetValue(queue, out long floor);
+        return isKnown && KeyRange.Prefix(queue).End == new StoreKey(stop) ? floor : 0;
+    }
+
+    /// <summary>Records the floors that a batch has found. It must be durable.</summary>
+    public void Learn(Batch batch)
+    {
+        foreach (KeyValue queue in KeyValueReader.Read(batch.NewFloors))
+        {
+            // The index does not tell longer queues apart.
+            if (queue.Key.Length >= Batch.IndexedKeyBytes - LockRun.SuffixBytes)
+                continue;
+            if (floors.Count == MaxQueues && !floors.ContainsKey(queue.Key))
+                floors.Clear();
+            floors[queue.Key] = queue.CreateRevision;
+        }
+    }
+}
