@@ -71,7 +71,9 @@ public static class PostgreSqlEngineScript
     internal static string Read(string name, string schema)
     {
         using StreamReader file = new(typeof(PostgreSqlEngineScript).Assembly.GetManifestResourceStream(name)!);
-        return file.ReadToEnd().Replace("{queue}", Queue, StringComparison.Ordinal).Replace("{schema}", Statements.Quote(schema), StringComparison.Ordinal);
+        return file.ReadToEnd()
+            .Replace("{queue}", Queue, StringComparison.Ordinal)
+            .Replace("{schema}", Statements.Quote(schema), StringComparison.Ordinal);
     }
 
     /// <summary>Returns why a name cannot be the schema, as the end of a sentence; or null.</summary>

@@ -9,7 +9,7 @@ namespace Paxtor;
 /// owner is disposed or the actor exits.</para>
 /// <para>As soon as the handle is disposed, <see cref="IsHeld"/> is false. <see cref="DisposeAsync"/> then waits until
 /// all nodes find the lock free, but at most about 2 s, plus the time that it queues behind a burst of other requests.
-/// Without a response, or if the Raft leader fails before it has replicated the release, the lock stays taken while the
+/// Without a response, or if the store's server fails before the release is durable, the lock stays taken while the
 /// release is retried in the background, until it is confirmed or the session expires. Disposal never throws.</para>
 /// <para>A <see cref="LockOwner"/> can have several handles of one lock. The lock is released with the last one.</para>
 /// <para>All members are thread-safe.</para>

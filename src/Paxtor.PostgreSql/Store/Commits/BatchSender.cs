@@ -173,6 +173,9 @@ internal sealed class BatchSender : IDisposable
         long revision = 0;
         foreach (BatchRequest request in answered)
             revision = Math.Max(revision, request.Complete(batch));
-        onCommitted(new ChangeHint(revision, batch.ChangedGroups, batch.ChangedKeys), batch.Writes ? answered.Length : 0);
+        onCommitted(
+            new ChangeHint(revision, batch.ChangedGroups, batch.ChangedKeys),
+            batch.Writes ? answered.Length : 0
+        );
     }
 }

@@ -9,6 +9,7 @@ namespace Paxtor.Formats.Tests;
 public sealed class PostgreSqlEngineTests(PostgreSqlServer server)
 {
     private const string Drop = "DROP SCHEMA IF EXISTS paxtor CASCADE";
+    private const string HasQueueIndex = "SELECT to_regclass('paxtor.paxtor_kv_queue') IS NOT NULL";
     private const string Bodies =
         "SELECT string_agg(prosrc, '' ORDER BY proname) FROM pg_proc WHERE pronamespace = 'paxtor'::regnamespace";
 
@@ -17,6 +18,7 @@ public sealed class PostgreSqlEngineTests(PostgreSqlServer server)
     public async Task Store_OpensWhole_WithItsSessionsAndLocks_AndGetsTodaysRoutines(string release)
     {
         await OpenAsync(await LoadAsync(release), "postgres");
+        Assert.Equal(true, await server.ExecuteAsync(HasQueueIndex));
         object? updated = await server.ExecuteAsync(Bodies);
         await server.ExecuteAsync(PostgreSqlEngineScript.Create());
         Assert.Equal(updated, await server.ExecuteAsync(Bodies));
@@ -31,6 +33,28 @@ public sealed class PostgreSqlEngineTests(PostgreSqlServer server)
         await server.ExecuteAsync($"CREATE ROLE u{release} LOGIN IN ROLE pg_read_all_data, pg_write_all_data");
         await OpenAsync(fixture, $"u{release}");
         Assert.Equal(released, await server.ExecuteAsync(Bodies));
+    }
+
+    [Theory]
+    [MemberData(nameof(Fixture.ReleasesWithJobs), MemberType = typeof(Fixture))]
+    public async Task LargeTable_IsIndexedOnlyByTheScript_SinceThatHoldsUpWrites(string release)
+    {
+        Fixture fixture = await LoadAsync(release);
+        object? released = await server.ExecuteAsync(Bodies);
+        // Another cluster's rows, each on a page of its own.
+        await server.ExecuteAsync(
+            """
+            ALTER TABLE paxtor.paxtor_kv SET (fillfactor = 10);
+            INSERT INTO paxtor.paxtor_kv
+              SELECT 1, 1, 1, 1, 0, int4send(n), NULL, repeat('v', 500)::bytea FROM generate_series(1, 8300) n
+            """
+        );
+        await OpenAsync(fixture, "postgres");
+        Assert.Equal(released, await server.ExecuteAsync(Bodies));
+        Assert.Equal(false, await server.ExecuteAsync(HasQueueIndex));
+
+        await server.ExecuteAsync(PostgreSqlEngineScript.Create());
+        Assert.Equal(true, await server.ExecuteAsync(HasQueueIndex));
     }
 
     private async Task OpenAsync(Fixture fixture, string user)
@@ -73,7 +97,7 @@ public sealed class PostgreSqlEngineTests(PostgreSqlServer server)
 
     /// <summary>
     /// The nodes of the release call these routines too, as <c>UpgradeTests</c> do. With a further one,
-    /// <c>pg_restore --clean</c> of the release's dumps would fail.
+    /// <c>pg_restore --clean</c> of the release's dumps would fail. A further index is dropped with its table.
     /// </summary>
     [Theory]
     [MemberData(nameof(Fixture.ReleasesWithJobs), MemberType = typeof(Fixture))]
@@ -84,6 +108,24 @@ public sealed class PostgreSqlEngineTests(PostgreSqlServer server)
 
         await server.ExecuteAsync(Drop);
         await server.ExecuteAsync(PostgreSqlEngineScript.Create());
+        string[] created = await DefinitionsAsync();
+
+        string added = Assert.Single(created.Except(released));
+        Assert.StartsWith("CREATE INDEX paxtor_kv_queue ", added, StringComparison.Ordinal);
+        Assert.Empty(released.Except(created));
+    }
+
+    [Theory]
+    [MemberData(nameof(Fixture.ReleasesWithJobs), MemberType = typeof(Fixture))]
+    public async Task Dump_OfARelease_ReplacesAnUpdatedSchema(string release)
+    {
+        await LoadAsync(release);
+        string[] released = await DefinitionsAsync();
+        string dump = Path.Combine(server.DataDirectory, "..", $"{release}.dump");
+        server.RunClient("pg_dump", "--format=custom", "--no-sync", "--schema=paxtor", "--file", dump, "postgres");
+        await server.ExecuteAsync(PostgreSqlEngineScript.Create());
+
+        server.RunClient("pg_restore", "--clean", "--exit-on-error", "--dbname", "postgres", dump);
 
         Assert.Equal(released, await DefinitionsAsync());
     }

@@ -13,11 +13,16 @@ namespace Paxtor.PostgreSql.Tests.Faults;
 public sealed class DurabilityTests(PostgreSqlServer server) : IClassFixture<PostgreSqlServer>, IAsyncDisposable
 {
     private static readonly byte[] Key = "k"u8.ToArray();
+    private static readonly byte[] Entry = "paxtor/locks/q0123456789abcdef"u8.ToArray();
     private readonly string schema = EngineServer.NewName("s");
     private readonly List<StoreRoutines> opened = [];
     private readonly List<Task> calls = [];
 
     public static MatrixTheoryData<string, bool, bool> Looks => new(["read", "poll"], [false, true], [false, true]);
+
+    /// <summary>A batch that reads, one that changes nothing, and one that writes.</summary>
+    public static MatrixTheoryData<int, bool> NextBatches =>
+        new([(int)StepKind.GetKey, (int)StepKind.DeleteKey, (int)StepKind.Put], [false, true]);
 
     private EngineSettings Settings =>
         EngineSettings.Read(
@@ -77,6 +82,70 @@ public sealed class DurabilityTests(PostgreSqlServer server) : IClassFixture<Pos
         await WaitsAsync(() => Assert.True(Sees(reader, how)));
         await FlushAsync();
         await Task.WhenAll(calls);
+    }
+
+    [Theory]
+    [InlineData("read")]
+    [InlineData("poll")]
+    public async Task Release_IsAnsweredBeforeItsFlush_ButShownOnlyAfterIt(string how)
+    {
+        (StoreRoutines writer, StoreRoutines reader) = (Open(), Open());
+        Put(writer);
+        Enter(writer, Entry);
+        await server.LoseStandbyAsync();
+        Assert.NotNull(Release(writer).DeferredRevision);
+        await WaitsAsync(() => Assert.True(Sees(reader, how)));
+        await FlushAsync();
+        await Task.WhenAll(calls);
+    }
+
+    [Fact]
+    public async Task ReleaseWithAWaiter_WaitsForItsFlush()
+    {
+        StoreRoutines writer = Open();
+        Enter(writer, Entry);
+        Enter(writer, [.. Entry[..^1], 0]);
+        await server.LoseStandbyAsync();
+        await WaitsAsync(() => Assert.Null(Release(writer).DeferredRevision));
+        await FlushAsync();
+        await Task.WhenAll(calls);
+    }
+
+    [Theory]
+    [MemberData(nameof(NextBatches))]
+    public async Task BatchAfterARelease_FlushesIt_WhileReadersWait(int step, bool isAlone)
+    {
+        (StoreRoutines writer, StoreRoutines reader) = (Open(), Open());
+        long known = Enter(writer, Entry);
+        await server.LoseStandbyAsync();
+        long deferred = Release(writer).DeferredRevision!.Value;
+        string rows = $"SELECT count(*) FROM {schema}.paxtor_changes WHERE topics = 0";
+
+        await WaitsAsync(() => Flush(writer, deferred, (StepKind)step, isAlone ? known : 0));
+        Assert.True(
+            await server.ExecuteAsync($"{rows} AND revision = {deferred}") is 1L,
+            "A release counted as flushed before it was durable."
+        );
+        await WaitsAsync(() => Sees(reader, "poll"));
+        await FlushAsync();
+        await Task.WhenAll(calls);
+        Assert.Equal(0L, await server.ExecuteAsync(rows));
+    }
+
+    [Theory]
+    [MemberData(nameof(NextBatches))]
+    public async Task BatchAfterARelease_Fails_IfTheServerHasRestartedMeanwhile(int step, bool isAlone)
+    {
+        StoreRoutines writer = Open();
+        long known = Enter(writer, Entry);
+        long deferred = Release(writer).DeferredRevision!.Value;
+        // As paxtor_open does. The node's connection can outlive a restart if it leads to a pooler.
+        await server.ExecuteAsync($"DELETE FROM {schema}.paxtor_changes WHERE topics = 0");
+
+        PostgresException error = Assert.Throws<PostgresException>(() =>
+            Flush(writer, deferred, (StepKind)step, isAlone ? known : 0)
+        );
+        Assert.Equal(FailureKind.Unknown, CallFailure.Of(error, Settings).Kind);
     }
 
     [Fact]
@@ -150,14 +219,35 @@ public sealed class DurabilityTests(PostgreSqlServer server) : IClassFixture<Pos
         Assert.Equal(1L, reader.Run(0, $"SELECT pg_stat_get_xact_blocks_fetched('{schema}.paxtor_head'::regclass)"));
     }
 
-    private static Batch Commit(StoreRoutines routines, Action<Batch> add)
+    private static Batch Commit(StoreRoutines routines, Action<Batch> add, long known = 0)
     {
         Batch batch = new();
         add(batch);
         batch.JumpHere(batch.Add(StepKind.End));
-        routines.Commit(batch, known: 0);
+        routines.Commit(batch, known);
         return batch;
     }
+
+    /// <summary>Puts an entry into a lock's queue, and returns the revision.</summary>
+    private static long Enter(StoreRoutines routines, byte[] entry) =>
+        Commit(routines, b => b.Add(StepKind.Put, (int)KeyGroups.Locks, key: entry, value: Key)).Numbers[1];
+
+    private static Batch Release(StoreRoutines routines) => Commit(routines, static b =>
+        {
+            b.MayDeferFlush = true;
+            b.Add(StepKind.DeleteKey, (int)b.RecordChange(new(Entry), mayUnblockWaiter: true), key: Entry);
+        });
+
+    private static void Flush(StoreRoutines routines, long deferred, StepKind step, long known) =>
+        Commit(
+            routines,
+            b =>
+            {
+                b.FlushedRevision = deferred;
+                b.Add(step, key: Key, value: Key);
+            },
+            known
+        );
 
     private static void Put(StoreRoutines routines) =>
         Commit(routines, static b => b.Add(StepKind.Put, (int)KeyGroups.Claims, key: Key, value: Key));

@@ -29,6 +29,22 @@ internal static class ServerFaults
         await Wait.RetryAsync(() => server.ExecuteAsync("SELECT 1"), static e => e is Npgsql.NpgsqlException);
     }
 
+    /// <summary>Keeps asynchronous commits in memory, until <see cref="CrashAsync"/> loses them.</summary>
+    public static async Task StopWalWriterAsync(this PostgreSqlServer server)
+    {
+        const string Writer = "FROM pg_stat_activity WHERE backend_type = 'walwriter'";
+        int writer = (int)(await server.ExecuteAsync($"SELECT pid {Writer}"))!;
+        await Wait.UntilAsync(async () =>
+        {
+            Signals.Send(writer, Signals.SIGSTOP);
+            // While it works, it may hold a lock that commits need.
+            bool isIdle = await server.ExecuteAsync($"SELECT wait_event_type {Writer}") is "Activity";
+            if (!isIdle)
+                Signals.Send(writer, Signals.SIGCONT);
+            return isIdle;
+        });
+    }
+
     /// <summary>Cancels or terminates the backends of all other clients.</summary>
     public static Task SignalBackendsAsync(this PostgreSqlServer server, string how) =>
         server.ExecuteAsync(

@@ -1,0 +1,133 @@
+using Npgsql;
+using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
+using Paxtor.PostgreSql.Tests.Nodes;
+using Paxtor.Tests.Conformance;
+using Paxtor.Tests.PostgreSql;
+
+namespace Paxtor.PostgreSql.Tests.Store;
+
+/// <summary>A node reads a lock's queue from its floor on, and so misses dead entries, but no others.</summary>
+[Collection(nameof(StoreServer))]
+public sealed class QueueFloorTests(PostgreSqlServer server) : StoreConformance
+{
+    private static readonly LeaseId Lease = new(7);
+
+    /// <summary>The longest that has a floor, and two that the index does not tell apart.</summary>
+    private static readonly StoreKey[] Queues =
+    [
+        WellKnownKeys.Locks.Append("a."),
+        WellKnownKeys.Locks.Append("b."),
+        WellKnownKeys.Locks.Append(new string('c', 1969) + "."),
+        WellKnownKeys.Locks.Append(new string('d', 1990) + "1."),
+        WellKnownKeys.Locks.Append(new string('d', 1990) + "2."),
+    ];
+
+    protected override ValueTask<StoreHarness> StartAsync() => PostgreSqlHarness.StartAsync(server);
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public Task Reads_OfTwoNodes_FindTheEndsOfEachQueue(int seed) =>
+        OnLoop(async () =>
+        {
+            await Store.GrantLeaseAsync(Lease, Lasting);
+            Random random = new(seed);
+            Dictionary<StoreKey, List<StoreKey>> model = Queues.ToDictionary(q => q, _ => new List<StoreKey>());
+            for (int round = 0; round < 150; round++)
+            {
+                // The requests of a round share a batch, in which three of a kind make a run.
+                ICoordinationStore store = random.Next(2) == 0 ? Store : Harness.Other;
+                int kind = random.Next(5);
+                List<Task> sent = [];
+                for (int i = random.Next(2) == 0 ? 1 : random.Next(2, 6); i > 0; i--)
+                {
+                    StoreKey queue = Queues[random.Next(Queues.Length)];
+                    List<StoreKey> line = model[queue];
+                    if (kind == 0)
+                        sent.Add(EnterAsync(store, queue, line, queue.Append($"{random.Next():x8}{round:x4}{i:x4}")));
+                    else if (kind == 1)
+                        sent.Add(ReadAsync(store, queue, line));
+                    else if (line.Count > 0)
+                        sent.Add(LeaveAsync(store, line, random.Next(line.Count)));
+                }
+
+                foreach (Task request in sent)
+                    await request;
+            }
+        });
+
+    [Theory]
+    [Trait("Run", "Full")]
+    [InlineData(1, false)]
+    [InlineData(1, true)]
+    [InlineData(4, false)]
+    public async Task HotLock_BesideAnOpenTransaction_ReadsFewDeadEntries(int callers, bool tries)
+    {
+        const int Pairs = 400;
+        string database = await server.CreateDatabaseAsync();
+        string address = EngineServer.At(server.Port, database);
+        await using (EngineNodes nodes = new())
+        {
+            PaxtorNode[] both = [await nodes.StartAsync("a", address), await nodes.StartAsync("b", address)];
+            await using NpgsqlConnection dump = new($"{address};Pooling=false");
+            await dump.OpenAsync();
+            dump.Run(0, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
+            await Task.WhenAll(Enumerable.Range(0, callers).Select(CallAsync));
+
+            async Task CallAsync(int caller)
+            {
+                for (int i = caller; i < Pairs; i += callers)
+                {
+                    ILocks locks = both[i % 2].Locks;
+                    LockHandle? held = tries ? await locks.TryAcquireAsync("k") : await locks.AcquireAsync("k");
+                    await held!.DisposeAsync();
+                }
+            }
+        }
+
+        // A server process publishes its counts when it exits.
+        const string Table = "relname = 'paxtor_kv'";
+        string isCounted = $"SELECT n_tup_del >= {Pairs} FROM pg_stat_user_tables WHERE {Table}";
+        await Wait.UntilAsync(async () => await server.ExecuteAsync(database, isCounted) is true);
+        string entries = $"SELECT sum(idx_tup_read)::int FROM pg_stat_user_indexes WHERE {Table}";
+        Assert.InRange((int)(await server.ExecuteAsync(database, entries))!, Pairs, Pairs * 50);
+    }
+
+    private static Operation End(StoreKey queue, bool last) =>
+        Operation.Get(KeyRange.Prefix(queue), SortTarget.CreateRevision, last, limit: 1) with
+        {
+            IgnoresCount = true,
+        };
+
+    private static async Task EnterAsync(ICoordinationStore store, StoreKey queue, List<StoreKey> line, StoreKey entry)
+    {
+        StoreKey before = line.LastOrDefault();
+        line.Add(entry);
+        Compare[] isNew = [Compare.ModIs(StoreKey.FromText("fence"), 0), Compare.CreateIs(entry, 0)];
+        TransactionResult result = await store.CommitAsync(
+            new Transaction(isNew, [End(queue, last: true), Operation.Put(entry, default, Lease)], [])
+        );
+        Assert.True((result.Results[0].First?.Key ?? default) == before, "An entry of the queue was missed.");
+    }
+
+    private static async Task ReadAsync(ICoordinationStore store, StoreKey queue, List<StoreKey> line)
+    {
+        StoreKey first = line.FirstOrDefault();
+        TransactionResult result = await store.CommitAsync(
+            new Transaction([Compare.NoneIn(KeyRange.Prefix(queue))], [], [End(queue, last: false)])
+        );
+        StoreKey found = result.Succeeded ? default : result.Results[0].First!.Key;
+        Assert.True(found == first, "An entry of the queue was missed.");
+    }
+
+    private static async Task LeaveAsync(ICoordinationStore store, List<StoreKey> line, int place)
+    {
+        Transaction release = Transaction.Of(Operation.Delete(line[place])) with
+        {
+            Ordered = place == 0 ? new LoopCompletion<bool>(store.Loop) : null,
+        };
+        line.RemoveAt(place);
+        Assert.Equal(1, (await store.CommitAsync(release)).Results[0].Count);
+    }
+}
