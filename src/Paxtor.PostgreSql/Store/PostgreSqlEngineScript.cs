@@ -10,9 +10,9 @@ public static class PostgreSqlEngineScript
     private const int MaxNameBytes = 63;
 
     /// <summary>
-    /// The cluster and the queue of a lock's entry, or null for other rows. The queue is the key without its last 16
-    /// bytes, and at most 1,984 bytes. The index and its queries must spell this alike, and it cannot be a function:
-    /// see <c>paxtor_holds</c>.
+    /// The cluster and the queue of a lock's entry, or null for other rows. A substring that starts 16 bytes before the
+    /// key leaves out its last 16, also of a shorter one. The index and its queries must spell this alike. It is no
+    /// function, since <c>pg_restore --clean</c> of an older dump fails if the schema has one more.
     /// </summary>
     private const string Queue =
         "CASE WHEN substr(key, 1, 13) = 'paxtor/locks/' "

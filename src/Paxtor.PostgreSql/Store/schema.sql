@@ -1,4 +1,5 @@
 -- Sets up Paxtor's PostgreSQL engine, format 1. It also updates the routines of an earlier release, and can run again.
+-- An update may hold up Paxtor's writes until it commits, so run it in a transaction of its own.
 DO $setup$ BEGIN
 PERFORM pg_advisory_xact_lock(8097876136315711488); -- "paxtor" in ASCII
 IF to_regnamespace('{schema}') IS NULL THEN
@@ -278,12 +279,13 @@ END $$;
 
 -- Runs a batch of transactions, which the node has compiled to steps: see Batch.cs. It commits before it answers, so a
 -- client that stops reading holds no lock. numbers has one entry for each step, then the first step that did not run.
--- items has one for each step, then a further one, by which nodes tell that no rewrite hides rows from a read.
+-- items has one for each step, then the new floors of the queues that the batch has left: see QueueFloors.cs. By that
+-- further item, nodes also tell that no rewrite hides rows from a read.
 --
--- args may continue beyond the steps, where the routines of earlier releases do not look. The next entry is -1 if the
--- batch may be answered before its flush; if it is, its revision is appended to numbers. A positive entry is such a
--- revision, which this batch flushes. See StoreRoutines.cs. Then follows, for each step, the floor of its lock's queue,
--- or 0. The last of items has the new floors. See QueueFloors.cs.
+-- args may continue beyond the steps, where the routines of earlier releases do not look:
+--   1. -1 if the batch may be answered before its flush. If it is, its revision is appended to numbers. Or such a
+--      revision, which this batch flushes; then both have the same first key. See DeferredFlush.cs.
+--   2. For each step, the floor of its lock's queue, or 0. Only steps with a floor use the index paxtor_kv_queue.
 --
 -- While any transaction of the database stays open, the old versions of a row pile up before the newest. So the head
 -- is found by scanning the index backwards, for which the planner needs a range.
@@ -318,7 +320,7 @@ DECLARE
   successors bytea;
   pending bigint;
   deferred bigint := args[steps + 1];
-  defers boolean;
+  answers_early boolean;
   head tid;
   e record;
   longest integer := 0;
@@ -464,12 +466,16 @@ BEGIN
       SELECT array_agg(newest.item), bool_or((newest.item IS NOT NULL OR u.stop IS NULL) AND (
           SELECT true FROM {schema}.paxtor_kv t WHERE t.cluster = c AND t.key = u.key))
         INTO read, done
-        FROM unnest(keys[i:j], stops[i:j], args[steps + 1 + i:steps + 1 + j]) u (key, stop, floor) LEFT JOIN LATERAL (
-          SELECT {schema}.paxtor_item(coalesce(long_key, key), value, created, modified, version, lease) AS item
-          FROM (SELECT * FROM {schema}.paxtor_kv t
-            WHERE u.stop IS NOT NULL AND {queue} = int8send(c) || substr(u.key, 1, length(u.key) - 16)
-              AND t.created >= coalesce(u.floor, 0)
-            ORDER BY t.created DESC LIMIT 1) entry OFFSET 0) newest ON true;
+        FROM unnest(keys[i:j], stops[i:j], args[steps + 1 + i:steps + 1 + j]) u (key, stop, floor), LATERAL (
+          SELECT CASE WHEN u.stop IS NULL THEN NULL WHEN u.floor > 0
+            THEN (SELECT {schema}.paxtor_item(key, value, created, modified, version, lease) FROM {schema}.paxtor_kv
+              WHERE {queue} = int8send(c) || substr(u.key, 1, length(u.key) - 16) AND created >= u.floor
+              ORDER BY created DESC LIMIT 1)
+            ELSE (SELECT {schema}.paxtor_item(coalesce(long_key, key), value, created, modified, version, lease)
+              FROM (SELECT * FROM {schema}.paxtor_kv t
+                WHERE t.cluster = c AND t.key >= substr(u.key, 1, length(u.key) - 16) AND t.key < u.stop
+                ORDER BY t.created DESC LIMIT 1) entry)
+          END OFFSET 0) newest (item);
       EXIT WHEN done;
       items[i:j] := read;
       WITH entered AS (
@@ -579,6 +585,8 @@ BEGIN
   IF last > began OR flushes THEN
     IF last - forgotten > 52000 THEN
       DELETE FROM {schema}.paxtor_changes WHERE cluster = c AND revision > forgotten AND revision <= last - 50000;
+      -- A node that has died before it flushed a release has left its row.
+      DELETE FROM {schema}.paxtor_changes WHERE cluster = ~c AND revision > forgotten AND revision <= last - 50000;
       forgotten := last - 50000;
     END IF;
     UPDATE {schema}.paxtor_head
@@ -589,26 +597,32 @@ BEGIN
       RAISE serialization_failure USING MESSAGE = 'Another program has changed paxtor_head.';
     END IF;
     -- Names the first entry of each queue that a release has left, in an event without a revision.
-    IF hint = '' THEN
-      NULL; -- No waiter watches any of the keys.
+    IF hint = '' AND deferred IS NULL THEN
+      NULL; -- No waiter watches any of the keys, and the node keeps no floors.
     ELSIF cardinality(released) = 1 THEN -- The statement for several takes longer to start.
       k := substr(released[1], 1, length(released[1]) - 16);
-      SELECT created INTO n FROM {schema}.paxtor_kv
-        WHERE {queue} = int8send(c) || substr(k, 1, 1984) AND created >= coalesce(floors[1], 0)
-        ORDER BY created ASC LIMIT 1;
+      IF floors[1] > 0 THEN
+        SELECT created INTO n FROM {schema}.paxtor_kv
+          WHERE {queue} = int8send(c) || k AND created >= floors[1] ORDER BY created LIMIT 1;
+      ELSE
+        SELECT min(created) INTO n FROM {schema}.paxtor_kv WHERE cluster = c
+          AND key > substr(k, 1, 2000) AND key < substr(k, 1, 2000) || decode(repeat('ff', 49), 'hex');
+      END IF;
       items[steps + 1] := {schema}.paxtor_item(k, '', coalesce(n, last + 1), 0, 0, 0);
-      IF FOUND THEN
+      IF n IS NOT NULL AND hint <> '' THEN
         successors := items[steps + 1];
       END IF;
     ELSIF cardinality(released) > 1 THEN
-      SELECT string_agg({schema}.paxtor_item(q, '', first, 0, 0, 0), ''),
+      SELECT string_agg({schema}.paxtor_item(q, '', first, 0, 0, 0), '') FILTER (WHERE hint <> ''),
           string_agg({schema}.paxtor_item(q, '', coalesce(first, last + 1), 0, 0, 0), '')
         INTO successors, item
-        FROM (SELECT DISTINCT substr(r, 1, length(r) - 16), f FROM unnest(released, floors) u (r, f)) queues (q, floor)
-        LEFT JOIN LATERAL (
-          SELECT created AS first FROM {schema}.paxtor_kv
-          WHERE {queue} = int8send(c) || substr(q, 1, 1984) AND created >= coalesce(floor, 0)
-          ORDER BY created ASC LIMIT 1) oldest ON true;
+        FROM (SELECT DISTINCT substr(r, 1, length(r) - 16), f FROM unnest(released, floors) u (r, f)) queues (q, floor),
+          LATERAL (SELECT CASE WHEN floor > 0
+            THEN (SELECT created FROM {schema}.paxtor_kv
+              WHERE {queue} = int8send(c) || q AND created >= floor ORDER BY created LIMIT 1)
+            ELSE (SELECT min(created) FROM {schema}.paxtor_kv WHERE cluster = c
+              AND key > substr(q, 1, 2000) AND key < substr(q, 1, 2000) || decode(repeat('ff', 49), 'hex'))
+          END OFFSET 0) oldest (first);
       items[steps + 1] := item;
     END IF;
     -- A notification wakes every listener of the database, so a release sends one only if its queue has more entries.
@@ -616,9 +630,10 @@ BEGIN
       events := events || coalesce(successors, '');
       done := pg_notify('paxtor_' || to_hex(c), last || ' ' || topics || ' ' || hint) IS NULL;
     ELSIF deferred = -1 THEN
-      defers := true;
+      answers_early := true;
     ELSIF began = known OR began = deferred AND deferred = known + 1 THEN
-      -- No other node has written since this one last looked, so probably none waits for the lock.
+      -- No other node has written since this one last looked, so probably none waits for the lock. A single release
+      -- that is yet to be flushed may have come between.
       flushes := true;
     END IF;
     IF topics > 0 THEN
@@ -626,7 +641,7 @@ BEGIN
     END IF;
     IF flushes THEN
       IF deferred > 0 THEN
-        DELETE FROM {schema}.paxtor_changes WHERE cluster = ~c AND revision = deferred;
+        DELETE FROM {schema}.paxtor_changes t WHERE cluster = ~c AND revision = deferred AND t.events = keys[1:1];
         IF NOT FOUND THEN
           RAISE SQLSTATE 'PX003' USING MESSAGE = 'A release may be lost: the server has restarted.';
         END IF;
@@ -643,10 +658,10 @@ BEGIN
 
   -- The lock ends before the flush, which the writers of all nodes then share.
   IF pending IS NOT NULL THEN
-    INSERT INTO {schema}.paxtor_changes VALUES (~c, pending, 0, '{}');
+    INSERT INTO {schema}.paxtor_changes VALUES (~c, pending, 0, CASE WHEN answers_early THEN keys[1:1] ELSE '{}' END);
     SET LOCAL synchronous_commit = off;
   END IF;
-  IF defers THEN
+  IF answers_early THEN
     numbers := numbers || pending;
     COMMIT;
     RETURN;
@@ -662,7 +677,8 @@ BEGIN
   ELSE
     SET LOCAL lock_timeout = 0;
     BEGIN
-      DELETE FROM {schema}.paxtor_changes WHERE cluster = ~c AND revision IN (pending, deferred);
+      DELETE FROM {schema}.paxtor_changes t
+        WHERE cluster = ~c AND revision IN (pending, deferred) AND (revision = pending OR t.events = keys[1:1]);
       GET DIAGNOSTICS n = ROW_COUNT;
       IF n < num_nonnulls(pending, deferred) THEN
         RAISE 'the server has restarted, or another program has changed paxtor_changes';
@@ -738,7 +754,12 @@ END $$;
 
 -- The entries of each lock's queue, in their order. It comes last, since building it holds up all writes.
 IF to_regclass('{schema}.paxtor_kv_queue') IS NULL THEN
-  SET LOCAL lock_timeout = 500;
-  CREATE INDEX paxtor_kv_queue ON {schema}.paxtor_kv (({queue}), created) WHERE {queue} IS NOT NULL;
+  DECLARE
+    usual text := current_setting('lock_timeout');
+  BEGIN
+    SET LOCAL lock_timeout = 1500; -- Autovacuum gives way after a second.
+    CREATE INDEX paxtor_kv_queue ON {schema}.paxtor_kv (({queue}), created) WHERE {queue} IS NOT NULL;
+    PERFORM set_config('lock_timeout', usual, true);
+  END;
 END IF;
 END $setup$;

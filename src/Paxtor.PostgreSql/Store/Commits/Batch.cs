@@ -65,8 +65,8 @@ internal sealed class Batch
     /// <summary>The queues that it has left, for <see cref="QueueFloors"/>; null with earlier routines.</summary>
     public byte[]? NewFloors => Found.ElementAtOrDefault(Count);
 
-    /// <summary>The <see cref="QueueFloors">floor</see> of each step, or 0.</summary>
-    private List<long> Floors { get; } = [];
+    /// <summary>The <see cref="QueueFloors">floor</see> of each step, or 0. May be empty.</summary>
+    public List<long> Floors { get; } = [];
 
     /// <summary>Returns the arguments of the steps, and then those that earlier releases' routines ignore.</summary>
     public List<long> AllArgs() => [.. Args, MayDeferFlush ? -1 : FlushedRevision, .. Floors];

@@ -9,9 +9,9 @@ internal abstract class BatchRequest : Request
     public int FirstStep { get; protected set; }
 
     /// <summary>Whether no request follows its answer soon, as when that leaves the caller waiting for a lock.</summary>
-    public bool LeavesCallerWaiting { get; protected set; }
+    public bool ExpectsNoRequest { get; protected set; }
 
-    /// <summary>See <see cref="Transaction.Ordered"/>. Its caller does not wait for the flush if it has one.</summary>
+    /// <summary>See <see cref="Transaction.Ordered"/>. A batch of only such requests may defer its flush.</summary>
     public virtual LoopCompletion<bool>? Ordered => null;
 
     /// <summary>Adds its steps, and makes the last one jump to the next request.</summary>

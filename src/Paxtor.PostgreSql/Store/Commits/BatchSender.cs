@@ -141,7 +141,7 @@ internal sealed class BatchSender : IDisposable
             Complete(sent, answered);
         else
             DeferFlush(answered);
-        delay.OnBatchAnswered(sentAt, endedAt, answered.Count(static r => !r.LeavesCallerWaiting));
+        delay.OnBatchAnswered(sentAt, endedAt, answered.Count(static r => !r.ExpectsNoRequest));
         EngineMetrics.Requests.Add(answered.Count(static r => r is not DeferredFlush));
     }
 

@@ -8,7 +8,8 @@ namespace Paxtor.PostgreSql;
 /// </summary>
 /// <remarks>
 /// Until then the node must not count the revision as known. A crash may take it back, and a server that lacks a known
-/// revision ends all sessions.
+/// revision ends all sessions. The server may also give that revision to another batch, so the flush names the first
+/// key too, which contains the node's lease.
 /// </remarks>
 /// <param name="answer">The batch.</param>
 /// <param name="releases">Its requests that ran.</param>
@@ -24,7 +25,7 @@ internal sealed class DeferredFlush(Batch answer, BatchRequest[] releases, Actio
     public override long Complete(Batch batch)
     {
         complete(answer, releases);
-        LeavesCallerWaiting = true;
+        ExpectsNoRequest = true;
         return batch.Numbers[FirstStep];
     }
 
@@ -38,6 +39,6 @@ internal sealed class DeferredFlush(Batch answer, BatchRequest[] releases, Actio
     protected override void AddSteps(Batch batch)
     {
         batch.FlushedRevision = answer.DeferredRevision!.Value;
-        batch.Add(StepKind.End);
+        batch.Add(StepKind.End, key: answer.Keys[0]);
     }
 }

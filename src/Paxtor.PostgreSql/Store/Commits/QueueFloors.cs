@@ -7,8 +7,8 @@ namespace Paxtor.PostgreSql;
 /// at that floor, and so pass over the dead entries that an open transaction keeps in the table. On the loop.
 /// </summary>
 /// <remarks>
-/// A floor stays true, since new entries get higher revisions, and a server that has lost durable commits removes all
-/// entries. So it does not matter which nodes and routines have used the queue since.
+/// A floor stays true, since new entries get higher revisions, and a server that has lost durable commits ends all
+/// leases, and with them all entries. So it does not matter which nodes and routines have used the queue since.
 /// </remarks>
 internal sealed class QueueFloors
 {

@@ -133,7 +133,7 @@ internal sealed class TransactionRequest(EventLoop loop, Transaction transaction
     {
         // A lock request first reads its predecessor in the queue.
         bool changesLockQueue = transaction.LazyUnderPrefix.Length > 0;
-        LeavesCallerWaiting = changesLockQueue && result.Results.Length > 0 && result.Results[0].First is not null;
+        ExpectsNoRequest = changesLockQueue && result.Results.Length > 0 && result.Results[0].First is not null;
         done.TrySetResult(result);
     }
 

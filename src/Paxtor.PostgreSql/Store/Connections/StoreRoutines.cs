@@ -20,6 +20,7 @@ internal sealed class StoreRoutines : IDisposable
     private readonly NpgsqlConnection connection;
     private readonly string schema;
     private readonly bool hasOwnBackend;
+    private readonly QueueIndex queueIndex;
     private NpgsqlCommand? commit;
     private NpgsqlCommand? readFiles;
     private NpgsqlCommand? renew;
@@ -34,6 +35,7 @@ internal sealed class StoreRoutines : IDisposable
         this.log = log;
         schema = Statements.Quote(settings.Schema);
         this.connection = connection;
+        queueIndex = new QueueIndex(schema, Run);
         try
         {
             if (connection.PostgreSqlVersion.Major < OldestServer)
@@ -78,7 +80,8 @@ internal sealed class StoreRoutines : IDisposable
     /// <remarks>
     /// <para>No node may see a revision that a crash could take back, or a lock would be granted twice. Flushing the
     /// WAL under the cluster's lock ensures that, and <c>paxtor_commit</c> does so for changes of leases and for a sole
-    /// writer that notifies nobody. Other batches release the lock first, so that nodes share flushes:</para>
+    /// writer that notifies nobody and needs the flush. Other batches release the lock first, so that nodes share
+    /// flushes:</para>
     /// <list type="number">
     /// <item>The writer commits asynchronously, with a row in <c>paxtor_changes</c> that marks its revision as pending.
     /// The revision is now visible in SQL, but not durable.</item>
@@ -115,6 +118,8 @@ internal sealed class StoreRoutines : IDisposable
         Set(commit, 5, batch.Kinds);
         Set(commit, 6, batch.Modes);
         Set(commit, 7, batch.Jumps);
+        if (!queueIndex.MayUse(batch))
+            batch.Floors.Clear();
         Set(commit, 8, batch.AllArgs());
         Set(commit, 9, batch.Keys);
         Set(commit, 10, batch.Stops);

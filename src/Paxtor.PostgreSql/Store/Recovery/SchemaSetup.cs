@@ -11,7 +11,7 @@ internal sealed partial class SchemaSetup(NpgsqlConnection connection, EngineSet
     /// <summary>Indexing a table of this size holds up the cluster's writes for well under a second.</summary>
     private const int MaxIndexedMebibytes = 64;
 
-    private const string TooLarge = "writes would pause while the large table paxtor_kv gets a new index";
+    private const string TooLarge = "the update pauses all writes while it indexes paxtor_kv, which is large";
 
     /// <summary>The routines of all releases serve the nodes of all releases, so a failure only costs speed.</summary>
     public void UpdateRoutines()

@@ -7,6 +7,7 @@ namespace Paxtor.PostgreSql.Tests.Faults;
 [Trait("Run", "Full")]
 public sealed class DeferredFlushTests(PostgreSqlServer server) : IClassFixture<PostgreSqlServer>
 {
+    private const string Entries = "SELECT count(*) FROM paxtor.paxtor_kv WHERE substr(key, 1, 13) = 'paxtor/locks/'";
     private const string PendingRows = "SELECT count(*) FROM paxtor.paxtor_changes WHERE topics = 0";
 
     [Fact]
@@ -36,23 +37,16 @@ public sealed class DeferredFlushTests(PostgreSqlServer server) : IClassFixture<
         await using EngineNodes nodes = new();
         PaxtorNode node = await nodes.StartAsync("a", EngineServer.At(link.Port, database));
         LockHandle kept = await node.Locks.AcquireAsync("kept", Wait.Limit);
-        LockHandle released = await node.Locks.AcquireAsync("released", Wait.Limit);
-        // Neither the node nor the server gets to flush the release.
         await server.ExecuteAsync(
             database,
             """
             CREATE FUNCTION stall() RETURNS trigger LANGUAGE plpgsql AS $$
-              BEGIN PERFORM pg_sleep(3600); RETURN OLD; END $$;
-            CREATE TRIGGER stall BEFORE DELETE ON paxtor.paxtor_changes FOR EACH ROW EXECUTE FUNCTION stall()
+              BEGIN PERFORM pg_sleep(3600); RETURN OLD; END $$
             """
         );
-        await server.StopWalWriterAsync();
-
-        await released.DisposeAsync();
-        link.Refuse();
-        await server.CrashAsync();
-        await server.ExecuteAsync(database, "DROP TRIGGER stall ON paxtor.paxtor_changes");
-        link.Heal();
+        // A renewal or a poll that comes just after the release flushes it.
+        for (int attempt = 1; !await LoseReleaseAsync(node, link, database); attempt++)
+            Assert.True(attempt < 5, "Each release was flushed before it was answered.");
 
         Task pair = node.PairAsync("other");
         await Wait.UntilAsync(() => pair.IsCompleted || !kept.IsHeld);
@@ -61,5 +55,25 @@ public sealed class DeferredFlushTests(PostgreSqlServer server) : IClassFixture<
         await using LockHandle? again = await node.Locks.TryAcquireAsync("released");
         Assert.True(again is not null, "A release that was lost was not repeated.");
         await kept.DisposeAsync();
+    }
+
+    /// <summary>Releases a lock and crashes the server. Returns whether that has brought the entry back.</summary>
+    private async Task<bool> LoseReleaseAsync(PaxtorNode node, FaultyLink link, string database)
+    {
+        LockHandle released = await node.Locks.AcquireAsync("released", Wait.Limit);
+        // Neither the node nor the server gets to flush the release.
+        await server.ExecuteAsync(
+            database,
+            "CREATE TRIGGER stall BEFORE DELETE ON paxtor.paxtor_changes FOR EACH ROW EXECUTE FUNCTION stall()"
+        );
+        await server.StopWalWriterAsync();
+        await released.DisposeAsync();
+        link.Refuse();
+        await server.CrashAsync();
+
+        await server.ExecuteAsync(database, "DROP TRIGGER stall ON paxtor.paxtor_changes");
+        bool isLost = await server.ExecuteAsync(database, Entries) is 2L;
+        link.Heal();
+        return isLost;
     }
 }

@@ -134,13 +134,13 @@ public sealed class DurabilityTests(PostgreSqlServer server) : IClassFixture<Pos
 
     [Theory]
     [MemberData(nameof(NextBatches))]
-    public async Task BatchAfterARelease_Fails_IfTheServerHasRestartedMeanwhile(int step, bool isAlone)
+    public async Task BatchAfterARelease_Fails_IfItsRevisionWentToAnother(int step, bool isAlone)
     {
         StoreRoutines writer = Open();
         long known = Enter(writer, Entry);
         long deferred = Release(writer).DeferredRevision!.Value;
-        // As paxtor_open does. The node's connection can outlive a restart if it leads to a pooler.
-        await server.ExecuteAsync($"DELETE FROM {schema}.paxtor_changes WHERE topics = 0");
+        // As after a crash that has lost the release, and from which the server has recovered by itself.
+        await server.ExecuteAsync($"UPDATE {schema}.paxtor_changes SET events = '{{other}}' WHERE topics = 0");
 
         PostgresException error = Assert.Throws<PostgresException>(() =>
             Flush(writer, deferred, (StepKind)step, isAlone ? known : 0)
@@ -244,6 +244,7 @@ public sealed class DurabilityTests(PostgreSqlServer server) : IClassFixture<Pos
             b =>
             {
                 b.FlushedRevision = deferred;
+                b.Add(StepKind.End, jump: 2, key: Entry);
                 b.Add(step, key: Key, value: Key);
             },
             known

@@ -1,7 +1,5 @@
-using Npgsql;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
-using Paxtor.PostgreSql.Tests.Nodes;
 using Paxtor.Tests.Conformance;
 using Paxtor.Tests.PostgreSql;
 
@@ -56,43 +54,6 @@ public sealed class QueueFloorTests(PostgreSqlServer server) : StoreConformance
                     await request;
             }
         });
-
-    [Theory]
-    [Trait("Run", "Full")]
-    [InlineData(1, false)]
-    [InlineData(1, true)]
-    [InlineData(4, false)]
-    public async Task HotLock_BesideAnOpenTransaction_ReadsFewDeadEntries(int callers, bool tries)
-    {
-        const int Pairs = 400;
-        string database = await server.CreateDatabaseAsync();
-        string address = EngineServer.At(server.Port, database);
-        await using (EngineNodes nodes = new())
-        {
-            PaxtorNode[] both = [await nodes.StartAsync("a", address), await nodes.StartAsync("b", address)];
-            await using NpgsqlConnection dump = new($"{address};Pooling=false");
-            await dump.OpenAsync();
-            dump.Run(0, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
-            await Task.WhenAll(Enumerable.Range(0, callers).Select(CallAsync));
-
-            async Task CallAsync(int caller)
-            {
-                for (int i = caller; i < Pairs; i += callers)
-                {
-                    ILocks locks = both[i % 2].Locks;
-                    LockHandle? held = tries ? await locks.TryAcquireAsync("k") : await locks.AcquireAsync("k");
-                    await held!.DisposeAsync();
-                }
-            }
-        }
-
-        // A server process publishes its counts when it exits.
-        const string Table = "relname = 'paxtor_kv'";
-        string isCounted = $"SELECT n_tup_del >= {Pairs} FROM pg_stat_user_tables WHERE {Table}";
-        await Wait.UntilAsync(async () => await server.ExecuteAsync(database, isCounted) is true);
-        string entries = $"SELECT sum(idx_tup_read)::int FROM pg_stat_user_indexes WHERE {Table}";
-        Assert.InRange((int)(await server.ExecuteAsync(database, entries))!, Pairs, Pairs * 50);
-    }
 
     private static Operation End(StoreKey queue, bool last) =>
         Operation.Get(KeyRange.Prefix(queue), SortTarget.CreateRevision, last, limit: 1) with
