@@ -22,6 +22,7 @@ using Paxtor.Bench.State;
 using Paxtor.Bench.Topics;
 using Paxtor.Bench.Ttl;
 using Paxtor.Bench.Waiters;
+using Paxtor.Bench.WakeUps;
 
 // Runs the suites that the command line names (without any: locks). Prints tables, and writes all results as JSON.
 // BenchOptions has the options. docs/reference/benchmarks.md describes the suites.
@@ -59,6 +60,8 @@ switch (args)
         return CloudProcess.Run(args);
     case [TtlNode.Verb, ..]:
         return await TtlNode.RunAsync(args);
+    case [IdleApplication.Verb, ..]:
+        return await IdleApplication.RunAsync(args);
 }
 
 ISuite[] suites =
@@ -80,6 +83,7 @@ ISuite[] suites =
     new PoolSuite(),
     new CommandsSuite(),
     new DashboardSuite(),
+    new WakeUpsSuite(),
 ];
 BenchOptions options;
 ISuite[] chosen;
