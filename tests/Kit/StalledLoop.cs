@@ -4,7 +4,7 @@ namespace Paxtor.Tests;
 
 /// <summary>Keeps a loop from running until this is disposed.</summary>
 /// <remarks>
-/// An item that blocks would not do. If the pool is late, it runs on the thread of the pool's guard, on which the short
+/// An item that blocks would not do. If the pool is late, it runs on the thread of the pool's guard, on which the
 /// timers of all loops in the process depend.
 /// </remarks>
 public sealed class StalledLoop : IDisposable

@@ -12,6 +12,12 @@ public abstract class LoopTimer : IDisposable
     /// </param>
     public abstract void Arm(TimeSpan dueTime);
 
+    /// <summary>
+    /// Arms the timer for a periodic check that may come early. Ticks whose periods are multiples of each other then
+    /// coincide, and share one wake-up.
+    /// </summary>
+    internal virtual void ArmTick(TimeSpan period) => Arm(period);
+
     /// <summary>Disarms the timer. The callback will not run, even if it is already due.</summary>
     public abstract void Cancel();
 

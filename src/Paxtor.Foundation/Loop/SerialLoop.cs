@@ -5,8 +5,8 @@ namespace Paxtor.Foundation.Loop;
 
 /// <summary>The production <see cref="EventLoop"/>, which runs on the thread pool, on one thread at a time.</summary>
 /// <remarks>
-/// An idle loop is run inline by the caller of <see cref="PostInline"/> or by the thread that polls its sockets. During
-/// thread pool starvation, a separate thread runs the loop and its timers.
+/// An idle loop is run inline by the caller of <see cref="PostInline"/> or by the thread that polls its sockets. A
+/// separate thread fires its timers, and runs it during thread pool starvation.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SerialLoop : EventLoop, IThreadPoolWorkItem, IDisposable
@@ -55,7 +55,7 @@ public sealed class SerialLoop : EventLoop, IThreadPoolWorkItem, IDisposable
         this.onFatal = onFatal;
         timers = new TimerQueue(this);
         turns = new Turns(this);
-        PoolGuard.Watch(turns);
+        PoolGuard.Watch(turns, timers);
     }
 
     /// <inheritdoc/>
@@ -215,12 +215,6 @@ public sealed class SerialLoop : EventLoop, IThreadPoolWorkItem, IDisposable
     /// <summary>Runs the loop on the thread pool.</summary>
     private sealed class Turns(SerialLoop loop) : GuardedWork
     {
-        public override void Look()
-        {
-            loop.timers.FireWhenDue();
-            base.Look();
-        }
-
         protected override void Run() => loop.Execute();
     }
 

@@ -4,74 +4,66 @@ using Paxtor.Foundation.Time;
 
 namespace Paxtor.Foundation.Loop;
 
-/// <summary>The timers of a <see cref="SerialLoop"/>, in a heap. One timer of .NET wakes it.</summary>
+/// <summary>The timers of a <see cref="SerialLoop"/>, in a heap.</summary>
 /// <remarks>
+/// On a real clock, <see cref="PoolGuard"/> posts the queue when the first timer is due.
 /// Each timer knows its index in the heap. So it can be moved or removed at once. Otherwise a timer that every message
 /// moves, such as an election timer, would leave thousands of old entries.
 /// </remarks>
 internal sealed class TimerQueue : LoopItem, IDisposable
 {
-    /// <summary>The longest wait that <see cref="PoolGuard"/> times, in place of the timer of .NET.</summary>
-    private const int ShortMilliseconds = 4;
-
     private readonly SerialLoop loop;
-    private readonly ITimer wake;
 
-    /// <summary>Whether the timer of .NET needs the thread pool. That of a test's clock does not.</summary>
-    private readonly bool needsPool;
+    /// <summary>The timer of a test's clock, which the guard cannot wait for. Null on a real clock.</summary>
+    private readonly ITimer? testTimer;
+
+    /// <summary>The timestamp from which ticks count. It differs between loops, which should not all wake at once.</summary>
+    private readonly long origin;
 
     /// <summary>A binary heap by due time, then by the order of arming.</summary>
     private Entry[] heap = new Entry[16];
     private int count;
     private long order;
+
+    /// <summary>The due time of the first timer. While timers fire, it keeps its past value.</summary>
     private long wakeDue = long.MaxValue;
     private bool firing;
     private int posted;
 
-    /// <summary>The polls that remain once no short timer is pending. 0 while the guard does not poll.</summary>
-    private int pollsLeft;
-    private volatile bool isDisposed;
-
     public TimerQueue(SerialLoop loop)
     {
         this.loop = loop;
-        needsPool = ReferenceEquals(loop.Time, TimeProvider.System) || loop.Time is BootTimeProvider or PausingClock;
-        wake = Detached.CreateTimer(loop.Time, static s => ((TimerQueue)s!).PostOnce(), this);
+        origin = loop.Time.GetTimestamp();
+        if (!ReferenceEquals(loop.Time, TimeProvider.System) && loop.Time is not (BootTimeProvider or PausingClock))
+            testTimer = Detached.CreateTimer(loop.Time, static s => ((TimerQueue)s!).PostOnce(true), this);
     }
 
     /// <summary>The number of armed timers.</summary>
     public int Count => count;
 
+    /// <summary>The time until the guard must post the queue: 0 if a timer is due, and the maximum for never.</summary>
+    public int MillisecondsLeft =>
+        testTimer is null && Volatile.Read(ref wakeDue) is var due and not long.MaxValue
+            ? Milliseconds(due - loop.Time.GetTimestamp())
+            : int.MaxValue;
+
     public LoopTimer Create(Action<object?> callback, object? state) => new Entry(this, callback, state);
 
-    public void Dispose()
-    {
-        isDisposed = true;
-        wake.Dispose();
-    }
+    public void Dispose() => testTimer?.Dispose();
 
-    /// <summary>Fires due timers for <see cref="PoolGuard"/>. Returns whether it must poll again.</summary>
-    public bool Poll()
+    /// <summary>Posts the queue to its loop. Returns false if it is there already. Thread-safe.</summary>
+    public bool PostOnce(bool mayRunInline)
     {
-        if (isDisposed)
+        if (Interlocked.Exchange(ref posted, 1) != 0)
             return false;
-        FireWhenDue();
-        // Other work wakes the guard too, so the number of polls does not show that the time is over.
-        TimeSpan left = loop.Time.GetElapsedTime(loop.Time.GetTimestamp(), Volatile.Read(ref wakeDue));
-        return left.TotalMilliseconds is > 0 and <= ShortMilliseconds || Interlocked.Decrement(ref pollsLeft) > 0;
+        if (mayRunInline)
+            loop.PostInline(this);
+        else
+            loop.Post(this);
+        return true;
     }
 
-    /// <summary>
-    /// Fires due timers if the timer of .NET is late, because its callback waits for a thread of the pool.
-    /// <see cref="PoolGuard"/> calls it at each check.
-    /// </summary>
-    public void FireWhenDue()
-    {
-        if (needsPool && Volatile.Read(ref wakeDue) <= loop.Time.GetTimestamp())
-            PostOnce();
-    }
-
-    /// <summary>Fires the due timers, and arms the timer of .NET for the next one. On the loop.</summary>
+    /// <summary>Fires the due timers, and sets the wake-up for the next one. On the loop.</summary>
     public override void Run()
     {
         Volatile.Write(ref posted, 0);
@@ -93,17 +85,14 @@ internal sealed class TimerQueue : LoopItem, IDisposable
             SetWake(heap[0].Due, now);
     }
 
-    private void PostOnce()
-    {
-        if (Interlocked.Exchange(ref posted, 1) == 0)
-            loop.PostInline(this);
-    }
-
-    private void Arm(Entry timer, TimeSpan dueTime)
+    private void Arm(Entry timer, TimeSpan dueTime, bool isTick)
     {
         loop.AssertCurrent();
         long now = loop.Time.GetTimestamp();
-        timer.Due = now + Ticks(dueTime, long.MaxValue - now);
+        long length = Ticks(dueTime, long.MaxValue - now);
+        timer.Due = now + length - (isTick ? (now - origin) % length : 0);
+        if (testTimer is null && dueTime.TotalMilliseconds is > 0 and <= PoolGuard.ShortMilliseconds)
+            PoolGuard.OnShortTimer();
         timer.Order = ++order;
         if (timer.Index < 0)
         {
@@ -116,6 +105,15 @@ internal sealed class TimerQueue : LoopItem, IDisposable
         SiftDown(timer);
         if (!firing && heap[0].Due < wakeDue)
             SetWake(heap[0].Due, now);
+        else
+            PostponeWake();
+    }
+
+    /// <summary>Spares the loop a turn for a timer that was moved or cancelled, and often the guard a wake-up.</summary>
+    private void PostponeWake()
+    {
+        if (!firing)
+            Volatile.Write(ref wakeDue, count > 0 ? heap[0].Due : long.MaxValue);
     }
 
     private long Ticks(TimeSpan dueTime, long most)
@@ -130,17 +128,16 @@ internal sealed class TimerQueue : LoopItem, IDisposable
     {
         Volatile.Write(ref wakeDue, due);
         if (due <= now)
-        {
-            PostOnce();
-            return;
-        }
-
-        double milliseconds = Math.Ceiling((due - now) * 1000.0 / loop.Time.TimestampFrequency);
-        if (!needsPool || milliseconds > ShortMilliseconds)
-            wake.Change(TimeSpan.FromMilliseconds(Math.Min(milliseconds, int.MaxValue)), Timeout.InfiniteTimeSpan);
-        else if (Interlocked.Exchange(ref pollsLeft, ShortMilliseconds) == 0)
-            PoolGuard.Poll(this);
+            PostOnce(mayRunInline: false);
+        else if (testTimer is not null)
+            testTimer.Change(TimeSpan.FromMilliseconds(Milliseconds(due - now)), Timeout.InfiniteTimeSpan);
+        else
+            PoolGuard.LookWithin(Milliseconds(due - now));
     }
+
+    /// <summary>Rounds up. The result stays below the maximum, which means never.</summary>
+    private int Milliseconds(long ticks) =>
+        (int)Math.Clamp(Math.Ceiling(ticks * 1000.0 / loop.Time.TimestampFrequency), 0, int.MaxValue - 1);
 
     private void Remove(Entry timer)
     {
@@ -207,13 +204,17 @@ internal sealed class TimerQueue : LoopItem, IDisposable
 
         public bool IsBefore(Entry other) => Due != other.Due ? Due < other.Due : Order < other.Order;
 
-        public override void Arm(TimeSpan dueTime) => queue.Arm(this, dueTime);
+        public override void Arm(TimeSpan dueTime) => queue.Arm(this, dueTime, isTick: false);
+
+        internal override void ArmTick(TimeSpan period) => queue.Arm(this, period, isTick: true);
 
         public override void Cancel()
         {
             queue.loop.AssertCurrent();
-            if (Index >= 0)
-                queue.Remove(this);
+            if (Index < 0)
+                return;
+            queue.Remove(this);
+            queue.PostponeWake();
         }
 
         public void Fire() => callback(state);

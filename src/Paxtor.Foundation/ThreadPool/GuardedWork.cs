@@ -37,6 +37,7 @@ internal abstract class GuardedWork : IThreadPoolWorkItem
                 PoolGuard.Wake();
             else if ((seen & InPool) == 0)
                 ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+            PoolGuard.OnScheduled();
             return;
         }
     }
@@ -49,7 +50,7 @@ internal abstract class GuardedWork : IThreadPoolWorkItem
     }
 
     /// <summary>Runs the work if it was already late at the last check. The guard calls it at each check.</summary>
-    public virtual void Look()
+    public void Look()
     {
         int seen = Volatile.Read(ref state);
         if ((seen & Wanted) == 0)

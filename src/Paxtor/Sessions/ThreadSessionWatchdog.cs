@@ -1,5 +1,6 @@
 using Paxtor.Foundation;
 using Paxtor.Foundation.Loop;
+using Paxtor.Foundation.Pool;
 using Paxtor.Foundation.Time;
 
 namespace Paxtor.Sessions;
@@ -143,6 +144,9 @@ internal sealed class ThreadSessionWatchdog : ISessionWatchdog, IDisposable
                     Lose(session, SessionLoss.Expired);
             }
 
+            // The guard's sleep has stood still too if the machine was suspended, and a renewal may be overdue.
+            if (loop.Time.GetElapsedTime(lookedAt, begun) > MaxSleep * 2)
+                PoolGuard.LookWithin(0);
             lookedAt = begun;
             watched.RemoveAll(static s => s.IsLost);
             long now = loop.Time.GetTimestamp();

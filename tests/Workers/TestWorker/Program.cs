@@ -8,6 +8,12 @@ if (args[0] == "starved")
     return;
 }
 
+if (args[0] == "guard")
+{
+    GuardWorker.Run(rest);
+    return;
+}
+
 if (args[0] == "stuck")
 {
     StuckWorker.Run(rest);

@@ -37,7 +37,35 @@ public sealed class TimerTests : IDisposable
         Assert.Equal(["10", "10 too", "20", "30"], fired);
     }
 
-    // With the real clock, a thread of their own fires short timers, and a timer of .NET the others.
+    [Fact]
+    public void Ticks_that_begin_at_different_times_share_their_turns()
+    {
+        int turns = 0;
+        foreach (int period in new[] { 500, 1_000, 1_000 })
+        {
+            Advance(130);
+            OnLoop(() =>
+            {
+                LoopTimer? timer = null;
+                timer = loop.CreateTimer(_ => Tick(), null);
+                Tick();
+
+                void Tick()
+                {
+                    fired.Add("tick");
+                    timer!.ArmTick(TimeSpan.FromMilliseconds(period));
+                }
+            });
+        }
+
+        OnLoop(() => loop.AtEndOfTurn(() => turns++));
+        turns = 0;
+        fired.Clear();
+        Advance(60_000);
+        Assert.Equal((120, 240), (turns, fired.Count));
+    }
+
+    // On the real clock, the guard polls after a short timer, and sleeps until a long one.
     [Fact]
     public async Task Short_and_long_timers_in_any_order_all_fire_and_never_early()
     {
