@@ -51,7 +51,7 @@ internal sealed class QuorumVoter : INetworkHandler
     private readonly FormationProtocol formation;
     private readonly SoleVoterGuard guard;
     private readonly VoterStatusBroadcaster status;
-    private readonly LoopTimer ticker;
+    private readonly VoterTicker ticker;
     private readonly ElectionTimer elections;
     private readonly LeaderDelays delays;
     private readonly LoopWaker wake;
@@ -141,7 +141,7 @@ internal sealed class QuorumVoter : INetworkHandler
             problems,
             new FormationReports(this)
         );
-        ticker = loop.CreateTimer(static s => ((QuorumVoter)s!).Guarded(static m => m.Tick()), this);
+        ticker = new VoterTicker(options, loop, connections, () => Guarded(static m => m.Tick()));
         elections = new ElectionTimer(options, loop, () => Guarded(static m => m.elections.OnDue(m.driver!)));
         delays = new LeaderDelays(loop);
         wake = new LoopWaker(loop);
@@ -188,6 +188,8 @@ internal sealed class QuorumVoter : INetworkHandler
         driver is not null && options.Key is not null
             ? new MemberSigner(formation.ClusterId, formation.Identity.NodeId, options.Key)
             : null;
+
+    private bool IsWell => Status is { HasQuorum: true, Problem: "" } && !IsLeaving;
 
     private bool LeadsOthers => driver?.Raft.Role == RaftRole.Leader && driver.Raft.Configuration.Voters.Length > 1;
 
@@ -276,7 +278,7 @@ internal sealed class QuorumVoter : INetworkHandler
         if (formation.Identity.State == FormationState.Formed)
             BeginRaft();
         formation.Tick();
-        ticker.Arm(options.HeartbeatInterval);
+        ticker.Arm(driver, IsWell);
     }
 
     /// <summary>Makes the Raft core, because the cluster is formed.</summary>
@@ -449,7 +451,7 @@ internal sealed class QuorumVoter : INetworkHandler
     {
         long now = clock.GetTimestamp();
         long gap = elections.BeginInterval(now);
-        bool stoodStill = gap > clock.ToTimestamp(options.ElectionTimeout);
+        bool stoodStill = gap - ticker.Rest > clock.ToTimestamp(options.ElectionTimeout);
         if (stoodStill)
             VoterLogMessages.StoodStill(logger, (long)clock.GetElapsedTime(0, gap).TotalMilliseconds);
         formation.Tick();
@@ -460,7 +462,7 @@ internal sealed class QuorumVoter : INetworkHandler
         AbandonLeftBehind(now);
         if (driver is not null)
         {
-            elections.ReportDelay(driver.Raft, gap);
+            elections.ReportDelay(driver.Raft, gap - ticker.Rest);
             int ticks = elections.TakeUnreportedTicks();
             driver.Tick(ticks, stoodStill ? gap : 0, router);
         }
@@ -472,7 +474,9 @@ internal sealed class QuorumVoter : INetworkHandler
         driver?.RouteChanged = true; // route held requests again at each tick
         GuardWatches(now);
         LeaveIfDue();
-        ticker.Arm(options.HeartbeatInterval);
+        if (ticker.Rest > 0)
+            status.SendSoon();
+        ticker.Arm(driver, IsWell);
     }
 
     /// <summary>
@@ -535,6 +539,7 @@ internal sealed class QuorumVoter : INetworkHandler
                 watches.Resume();
         }
 
+        ticker.Update(driver, IsWell);
         outbox.Flush();
     }
 

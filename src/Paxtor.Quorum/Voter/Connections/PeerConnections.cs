@@ -17,6 +17,9 @@ internal sealed class PeerConnections(INetwork network, string localName)
     /// <summary>The number of peer ids that were seen, to enumerate them with <see cref="At"/>.</summary>
     public int Count => byPeer.Count;
 
+    /// <summary>Whether another node is connected.</summary>
+    public bool IsAnyPeerConnected => byPeer.Exists(static c => c is { IsConnected: true });
+
     /// <summary>Returns the connection at an index, or null.</summary>
     public PeerConnection? At(int index) => byPeer[index];
 

@@ -222,6 +222,19 @@ internal sealed class RaftDriver
     /// <summary>Whether this voter leads, and knows when leases end.</summary>
     public bool HasDeadlines => leases.IsLeading;
 
+    /// <summary>Whether a lease ends within a time, unless it is renewed. It looks at all leases.</summary>
+    public bool HasLeaseEndingWithin(TimeSpan time)
+    {
+        long now = clock.GetTimestamp();
+        foreach (LeaseRecord lease in machine.Leases)
+        {
+            if (leases.TimeLeft(lease, now) <= time)
+                return true;
+        }
+
+        return false;
+    }
+
     /// <summary>Writes the answer to a question for a <see cref="VoterReport"/>.</summary>
     public void WriteReport(ProtoWriter writer, in ReportQuestion question) => history.Write(writer, question, leases);
 

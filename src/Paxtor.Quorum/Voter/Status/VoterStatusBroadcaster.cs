@@ -73,8 +73,11 @@ internal sealed class VoterStatusBroadcaster
     public void SetMembers(ulong index, IReadOnlyList<VoterAddress> addresses)
     {
         (MembersIndex, voters) = (index, addresses);
-        nextBroadcast = clock.GetTimestamp();
+        SendSoon();
     }
+
+    /// <summary>Makes the next <see cref="Update"/> send the status, even if it is unchanged.</summary>
+    public void SendSoon() => nextBroadcast = clock.GetTimestamp();
 
     /// <summary>Updates the status of the voter, and sends it if it has changed or is due.</summary>
     /// <param name="raft">
