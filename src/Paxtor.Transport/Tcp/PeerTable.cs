@@ -78,7 +78,8 @@ internal sealed class PeerTable
         dial = theDial;
         tick = options.PingInterval / 2;
         ticker = Loop.CreateTimer(static s => ((PeerTable)s!).OnTick(), this);
-        ticker.Arm(tick);
+        if (peers.Count > 0)
+            ticker.Arm(tick);
         for (int i = 0; i < peers.Count; i++)
             DialNow(peers[i]);
     }
@@ -458,6 +459,8 @@ internal sealed class PeerTable
             return null;
         bool isArbiter = IsArbiter(options.LocalName, name);
         peer = new Peer(this, new PeerId(index), name, isArbiter);
+        if (peers.Count == 0 && !IsStopped)
+            ticker?.Arm(tick);
         if (index == peers.Count)
             peers.Add(peer);
         else

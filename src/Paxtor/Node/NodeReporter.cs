@@ -68,7 +68,7 @@ internal sealed class NodeReporter(NodeRuntime node)
         node.After(PublishInterval, timer =>
         {
             Publish();
-            timer.Arm(PublishInterval);
+            timer.ArmTick(PublishInterval);
         });
     }
 

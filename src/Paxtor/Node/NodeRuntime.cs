@@ -225,9 +225,9 @@ internal sealed partial class NodeRuntime
         WitnessProcess.MarkPrograms();
         Witness = new SessionWitness(
             tcp,
-            () => Loop.RunOnLoopAsync(() => ValueTask.FromResult(Engine.ChooseReceivers(this))),
+            () => Engine.ChooseReceivers(this),
             settings.Session.CrashDelay,
-            Loop.Time,
+            Loop,
             loggers.CreateLogger("Paxtor.Session")
         );
         Services.Sessions.OnUsed = Witness.Begin;

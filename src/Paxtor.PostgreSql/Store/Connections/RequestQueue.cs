@@ -69,6 +69,10 @@ internal sealed class RequestQueue<T> : IDisposable
         requests.RemoveRange(0, Math.Max(count, timedOutInFlight));
         InFlight = 0;
         timedOutInFlight = 0;
+        if (Count > 0)
+            return;
+        timer.Cancel();
+        isArmed = false;
     }
 
     public void FailInFlight(CallFailure failure)

@@ -13,7 +13,6 @@ internal sealed partial class ServerHealth : IDisposable
     private readonly ILogger log;
     private readonly ServerAnswers answers;
     private readonly LoopTimer timer;
-    private bool isArmed;
     private string lastWarning = "";
 
     public ServerHealth(EventLoop loop, StoreConnection connection, ObservedLeases leases, ILogger log)
@@ -50,10 +49,7 @@ internal sealed partial class ServerHealth : IDisposable
         if (isConnected)
         {
             answers.Record(failure);
-            // A running timer rearms itself for the time left, which is cheaper than moving it after each call.
-            if (!isArmed)
-                timer.Arm(loop.Timeouts.PostgreSqlSilence);
-            isArmed = true;
+            timer.Arm(loop.Timeouts.PostgreSqlSilence);
         }
 
         Update();
@@ -62,8 +58,7 @@ internal sealed partial class ServerHealth : IDisposable
     private void OnTimer()
     {
         TimeSpan left = answers.CheckSilence(loop.Timeouts.PostgreSqlSilence);
-        isArmed = !answers.IsSilent;
-        if (isArmed)
+        if (!answers.IsSilent)
             timer.Arm(left);
         Update();
     }

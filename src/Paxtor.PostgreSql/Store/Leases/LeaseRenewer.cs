@@ -61,6 +61,8 @@ internal sealed class LeaseRenewer : IDisposable
 
                 renewal.Done.TrySetResult(seconds);
                 renewals.RemoveAnswered(1);
+                if (!HasRenewal)
+                    lateTimer.Cancel();
                 onRenewed();
             }
         );

@@ -16,6 +16,9 @@ internal abstract class ProcessScheduler
     /// <summary>Whether runs must repeat exactly. Then code must not depend on threads or on earlier runs.</summary>
     public virtual bool IsDeterministic => false;
 
+    /// <summary>Whether an item would certainly get a thread at once. Thread-safe.</summary>
+    public virtual bool HasSpareThread => false;
+
     /// <summary>Runs an item soon, after the items that are queued, and never inside this call. Thread-safe.</summary>
     public abstract void Queue(IThreadPoolWorkItem item);
 
@@ -39,6 +42,18 @@ internal sealed class ThreadPoolScheduler(TimeProvider time, TimeProvider? callT
     public override TimeProvider Time => time;
 
     public override TimeProvider CallTime { get; } = callTime ?? time;
+
+    /// <summary>Up to its minimum, the pool adds threads without delay.</summary>
+    public override bool HasSpareThread
+    {
+        get
+        {
+            ThreadPool.GetMinThreads(out int fewest, out _);
+            ThreadPool.GetMaxThreads(out int most, out _);
+            ThreadPool.GetAvailableThreads(out int available, out _);
+            return most - available < fewest && ThreadPool.PendingWorkItemCount == 0;
+        }
+    }
 
     public override void Queue(IThreadPoolWorkItem item) =>
         ThreadPool.UnsafeQueueUserWorkItem(item, preferLocal: false);

@@ -5,8 +5,9 @@ using Paxtor.Loop;
 namespace Paxtor.Processes;
 
 /// <summary>
-/// Finds out whether the application's code can run, by queuing an empty probe to the thread pool at each tick and
-/// before each start. The session does not show it, since the loop renews that without the pool. On the loop.
+/// Finds out whether the application's code can run, by queuing an empty probe to the thread pool before each start,
+/// and at each tick while the pool is busy. The session does not show it, since the loop renews that without the pool.
+/// On the loop.
 /// </summary>
 internal sealed partial class StarvationMonitor(EventLoop loop, ProcessScheduler scheduler, ILogger log)
     : IThreadPoolWorkItem
@@ -17,9 +18,15 @@ internal sealed partial class StarvationMonitor(EventLoop loop, ProcessScheduler
 
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>The tick while the pool has a spare thread and no probe waits.</summary>
+    private static readonly TimeSpan IdleTick = Tick * 2;
+
     private LoopBroadcast<bool> answered = new(loop);
     private LoopTimer? timer;
     private volatile bool isStarved;
+
+    /// <summary>Whether the timer runs for an <see cref="IdleTick"/>.</summary>
+    private bool isIdle;
 
     /// <summary>The queued probe's wait, or null. Summed from ticks, so that a paused process adds only one.</summary>
     private TimeSpan? waited;
@@ -40,7 +47,11 @@ internal sealed partial class StarvationMonitor(EventLoop loop, ProcessScheduler
         timer.Arm(Tick);
     }
 
-    public void Close() => timer?.Dispose();
+    public void Close()
+    {
+        isIdle = false;
+        timer?.Dispose();
+    }
 
     /// <summary>Waits until the pool has run a probe, which all callers share.</summary>
     /// <param name="givesUp">Asked at once and at each tick, while the pool is starved.</param>
@@ -66,11 +77,22 @@ internal sealed partial class StarvationMonitor(EventLoop loop, ProcessScheduler
         if (waited is not null)
             return;
         waited = TimeSpan.Zero;
+        if (isIdle)
+            timer!.Arm(Tick);
+        isIdle = false;
         scheduler.Queue(this);
     }
 
     private void OnTick()
     {
+        // A probe would wake several threads of an idle application.
+        isIdle = waited is null && !isStarved && scheduler.HasSpareThread;
+        if (isIdle)
+        {
+            timer!.ArmTick(IdleTick);
+            return;
+        }
+
         timer!.Arm(Tick);
         waited += Tick;
         Queue();

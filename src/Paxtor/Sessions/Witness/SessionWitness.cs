@@ -1,6 +1,8 @@
 using System.ComponentModel;
 using Microsoft.Extensions.Logging;
+using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
+using Paxtor.Loop;
 using Paxtor.Transport;
 
 namespace Paxtor.Sessions;
@@ -60,17 +62,17 @@ namespace Paxtor.Sessions;
 /// </remarks>
 /// <param name="network">The network of the node.</param>
 /// <param name="receivers">
-/// Returns the names and endpoints of up to two nodes that may revoke leases. Thread-safe. All nodes should choose the
+/// Returns the names and endpoints of up to two nodes that may revoke leases. On the loop. All nodes should choose the
 /// same two, so that these see whether crashes follow each other.
 /// </param>
 /// <param name="delay">How long the receivers wait before they revoke the lease.</param>
-/// <param name="time">The clock.</param>
+/// <param name="loop">The loop of the node.</param>
 /// <param name="log">The log.</param>
 internal sealed class SessionWitness(
     TcpNetwork network,
-    Func<Task<IReadOnlyList<(string Name, string Endpoint)>>> receivers,
+    Func<IReadOnlyList<(string Name, string Endpoint)>> receivers,
     TimeSpan delay,
-    TimeProvider time,
+    EventLoop loop,
     ILogger log
 )
 {
@@ -138,10 +140,12 @@ internal sealed class SessionWitness(
         {
             while (true)
             {
-                IReadOnlyList<(string Name, string Endpoint)> wanted = await receivers()
+                IReadOnlyList<(string Name, string Endpoint)> wanted = await loop.RunOnLoopAsync(() =>
+                        ValueTask.FromResult(receivers())
+                    )
                     .WaitAsync(ending)
                     .ConfigureAwait(false);
-                int reached = watch is { Broken.IsCompleted: false } ? watch.Receivers : 0;
+                int reached = ReachOf(watch);
                 if (reached < wanted.Count)
                 {
                     // A broken one may still reach the other receiver, so it goes on until there is a better one.
@@ -154,15 +158,22 @@ internal sealed class SessionWitness(
 
                 if (reached < wanted.Count)
                 {
-                    await Task.Delay(Retry.Delay(failures++), time, ending).ConfigureAwait(false);
+                    await Task.Delay(Retry.Delay(failures++), loop.Time, ending).ConfigureAwait(false);
                     continue;
                 }
 
-                if (reached == MostReceivers)
-                    await watch!.Broken.WaitAsync(ending).ConfigureAwait(false);
                 failures = 0;
-                await Task.Delay(reached == MostReceivers ? Retry.First : LookPause, time, ending)
-                    .ConfigureAwait(false);
+                if (reached == MostReceivers)
+                {
+                    await watch!.Broken.WaitAsync(ending).ConfigureAwait(false);
+                    await Task.Delay(Retry.First, loop.Time, ending).ConfigureAwait(false);
+                }
+                else
+                {
+                    await loop.RunOnLoopAsync(() => WaitForChangeAsync(watch, reached, ending))
+                        .WaitAsync(ending)
+                        .ConfigureAwait(false);
+                }
             }
         }
         catch (Exception) when (ending.IsCancellationRequested)
@@ -177,6 +188,20 @@ internal sealed class SessionWitness(
         {
             watch?.Dispose();
         }
+    }
+
+    private static int ReachOf(Watch? watch) => watch is { Broken.IsCompleted: false } ? watch.Receivers : 0;
+
+    /// <summary>Waits until the witness breaks, or could reach more receivers. On the loop, so the pool sleeps.</summary>
+    private async ValueTask WaitForChangeAsync(Watch? watch, int reached, CancellationToken ending)
+    {
+        LoopAutoResetEvent ticked = new(loop);
+        using LoopTimer timer = loop.CreateTimer(_ => ticked.Set(), null);
+        do
+        {
+            timer.ArmTick(LookPause);
+            await ticked.WaitAsync().ConfigureAwait(false);
+        } while (!ending.IsCancellationRequested && ReachOf(watch) == reached && receivers().Count <= reached);
     }
 
     /// <summary>
