@@ -6,9 +6,9 @@ namespace Paxtor.Foundation.Loop;
 
 /// <summary>The timers of a <see cref="SerialLoop"/>, in a heap.</summary>
 /// <remarks>
-/// On a real clock, <see cref="PoolGuard"/> posts the queue when the first timer is due.
 /// Each timer knows its index in the heap. So it can be moved or removed at once. Otherwise a timer that every message
 /// moves, such as an election timer, would leave thousands of old entries.
+/// <para>On a real clock, <see cref="PoolGuard"/> posts the queue when the first timer is due.</para>
 /// </remarks>
 internal sealed class TimerQueue : LoopItem, IDisposable
 {
@@ -17,7 +17,7 @@ internal sealed class TimerQueue : LoopItem, IDisposable
     /// <summary>The timer of a test's clock, which the guard cannot wait for. Null on a real clock.</summary>
     private readonly ITimer? testTimer;
 
-    /// <summary>The timestamp from which ticks count. It differs between loops, which should not all wake at once.</summary>
+    /// <summary>The timestamp from which ticks count. Each loop has its own, so not all wake at once.</summary>
     private readonly long origin;
 
     /// <summary>A binary heap by due time, then by the order of arming.</summary>
@@ -109,7 +109,7 @@ internal sealed class TimerQueue : LoopItem, IDisposable
             PostponeWake();
     }
 
-    /// <summary>Spares the loop a turn for a timer that was moved or cancelled, and often the guard a wake-up.</summary>
+    /// <summary>Spares the loop a turn, and often the guard a wake-up, for a moved or cancelled timer.</summary>
     private void PostponeWake()
     {
         if (!firing)

@@ -89,7 +89,7 @@ internal static class PoolGuard
             LookWithin(PeriodMilliseconds);
     }
 
-    /// <summary>Makes the guard poll for a moment, so that the next short timers need not wake it. Thread-safe.</summary>
+    /// <summary>Makes the guard poll briefly, so the next short timers need not wake it. Thread-safe.</summary>
     public static void OnShortTimer() => Volatile.Write(ref pollsLeft, ShortMilliseconds);
 
     /// <summary>Wakes the guard, unless it looks in time anyway. Call it after the change. Thread-safe.</summary>

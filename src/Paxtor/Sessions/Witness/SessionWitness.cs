@@ -192,7 +192,7 @@ internal sealed class SessionWitness(
 
     private static int ReachOf(Watch? watch) => watch is { Broken.IsCompleted: false } ? watch.Receivers : 0;
 
-    /// <summary>Waits until the witness breaks, or could reach more receivers. On the loop, so the pool sleeps.</summary>
+    /// <summary>Waits until the witness breaks, or could reach more receivers. On the loop.</summary>
     private async ValueTask WaitForChangeAsync(Watch? watch, int reached, CancellationToken ending)
     {
         LoopAutoResetEvent ticked = new(loop);
