@@ -215,12 +215,18 @@ internal sealed class NameService : IClusterNames
     /// <param name="node">The node.</param>
     /// <param name="request">The name, and what to start.</param>
     /// <param name="timeout">How long the reply may take.</param>
+    /// <param name="onReserved">Gets the process that the node reserves, if it does. Null to learn of none.</param>
     /// <returns>The reply, on the loop.</returns>
     /// <exception cref="NodeUnreachableException">
     /// The node cannot be reached, or has lost its session meanwhile. The connection to a dead node may seem open for
     /// longer than its session lives.
     /// </exception>
-    public async ValueTask<StartNameReply> RequestStartAsync(string node, StartNameRequest request, TimeSpan timeout)
+    public async ValueTask<StartNameReply> RequestStartAsync(
+        string node,
+        StartNameRequest request,
+        TimeSpan timeout,
+        Action<Pid>? onReserved = null
+    )
     {
         CancellationToken left = Members.Find(node)?.Left ?? CancellationToken.None;
         try
@@ -230,10 +236,11 @@ internal sealed class NameService : IClusterNames
                 .RequestOnLoopAsync(
                     node,
                     request,
-                    request.Write,
+                    (writer, id) => request.Write(writer, id, callsEarly: onReserved is not null),
                     static (in ReplyFrame reply, NodeLink _) => StartNameReplyCodec.Read(reply.Payload),
                     timeout,
-                    left
+                    left,
+                    onReserved
                 )
                 .ConfigureAwait(false);
         }
@@ -260,12 +267,13 @@ internal sealed class NameService : IClusterNames
     /// <inheritdoc/>
     public void Serve(ReplyAddress address, ReadOnlySpan<byte> frame)
     {
-        StartNameRequest request = StartNameFrame.Read(frame).ToRequest();
+        StartNameFrame read = StartNameFrame.Read(frame);
+        StartNameRequest request = read.ToRequest();
         // This node claims the name by its own credential, which may allow more than that of the caller.
         if (KeyAccess.Refuse(address.Link.Access, address.Link.Name, request.Key) is { } denial)
             address.Contract(denial);
         else
-            LoopTasks.Run(Loop, ServeAsync(address, request));
+            LoopTasks.Run(Loop, ServeAsync(address, request, read.CallsEarly));
     }
 
     /// <inheritdoc/>
@@ -302,11 +310,13 @@ internal sealed class NameService : IClusterNames
     /// </summary>
     public void Leave() => Host.Leave();
 
-    private async ValueTask ServeAsync(ReplyAddress address, StartNameRequest request)
+    private async ValueTask ServeAsync(ReplyAddress address, StartNameRequest request, bool callsEarly)
     {
         try
         {
-            StartNameReply reply = await Moves.StartAsync(request, address.Link.Name).ConfigureAwait(false);
+            StartNameReply reply = await Moves
+                .StartAsync(request, address.Link.Name, callsEarly ? address : null)
+                .ConfigureAwait(false);
             Reply(address, Idle.TimeoutOf(request) is { } idle ? reply with { IdleTimeout = idle } : reply);
         }
         catch (LimitReachedException e)

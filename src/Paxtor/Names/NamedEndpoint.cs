@@ -197,6 +197,9 @@ internal sealed class NamedEndpoint(
     /// <summary>Forgets a process that has ended or cannot be reached.</summary>
     public void Forget(ResolvedName resolved)
     {
+        // A process that has refused an early call may have started since.
+        if (resolved.Unfinished is not null)
+            return;
         names.Cache.Drop(spec, resolved.Pid);
         if (ReferenceEquals(known, resolved))
             known = null;
@@ -233,12 +236,14 @@ internal sealed class NamedEndpoint(
             found = Last is { } last && last.Has<TContract>(TRequest.Method) ? last : null;
         }
 
+        // Large arguments are not sent on the chance that the name is free.
+        bool callsEarly = dead is null && unsent is null && names.Cache.Find(spec) is null;
         while (true)
         {
             ResolvedName resolved = found
-                ?? await FindAsync(TRequest.Method, dead, unreachable, Left(begun), cancellationToken)
+                ?? await FindAsync(TRequest.Method, dead, unreachable, Left(begun), cancellationToken, callsEarly)
                     .ConfigureAwait(OwnContext.IsCurrent);
-            found = null;
+            (found, callsEarly) = (null, false);
             await names.Watches.SettledAsync(spec.Key).ConfigureAwait(OwnContext.IsCurrent);
             // From here on, a mailbox or a connection counts it.
             unsent?.Dispose();
@@ -435,20 +440,26 @@ internal sealed class NamedEndpoint(
         ResolvedName? dead,
         NodeUnreachableException? unreachable,
         TimeSpan timeout,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        bool callsEarly = false
     )
     {
         try
         {
+            // A process that has refused an early call may still start.
+            bool mayStart = dead?.Unfinished is not null && unreachable is null;
             NameLookup lookup = new(spec)
             {
                 Method = method,
-                NotPid = dead?.Pid ?? default,
+                NotPid = dead is null || mayStart ? default : dead.Pid,
                 Unreachable = unreachable,
+                CallsEarly = callsEarly,
+                Resumes = dead?.Unfinished,
             };
-            return Resolve(
-                await names.FindAsync(lookup, timeout, cancellationToken).ConfigureAwait(OwnContext.IsCurrent)
-            );
+            Pid pid = await names.FindAsync(lookup, timeout, cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
+            return lookup.Unfinished is { } unfinished
+                ? new ResolvedName(this, pid, null, null, options) { Unfinished = unfinished }
+                : Resolve(pid);
         }
         catch (ProcessNotFoundException e) when (options.Timeout > TimeSpan.Zero)
         {
@@ -476,10 +487,11 @@ internal sealed class NamedEndpoint(
         new($"{error.Message} {method} waits for an activation for up to {CallErrors.Limit(options.Timeout)}.");
 
     /// <summary>Makes the endpoint of a process of this name.</summary>
-    public ProcessEndpoint EndpointOf(Pid pid, CallOptions with)
+    public ProcessEndpoint EndpointOf(ResolvedName resolved, CallOptions with)
     {
-        ProcessEndpoint endpoint = runtime.EndpointOf(pid, with);
-        (endpoint as RemoteEndpoint)?.Target.Spec = spec;
+        ProcessEndpoint endpoint = runtime.EndpointOf(resolved.Pid, with);
+        if (endpoint is RemoteEndpoint { Target: var target })
+            (target.Spec, target.IsReserved) = (spec, resolved.Unfinished is not null);
         return endpoint;
     }
 
@@ -490,7 +502,7 @@ internal sealed class NamedEndpoint(
     private ProcessEndpoint Bounded(ResolvedName resolved, long begun) =>
         options.Timeout < TimeSpan.Zero
             ? resolved.Endpoint
-            : EndpointOf(resolved.Pid, options with { Timeout = Left(begun) });
+            : EndpointOf(resolved, options with { Timeout = Left(begun) });
 
     /// <summary>
     /// Returns the time that is left for a call. At least 1 ms, so that a result that is known at once still arrives.
@@ -550,8 +562,13 @@ internal sealed class ResolvedName(NamedEndpoint owner, Pid pid, Member? member,
 
     public ProcessCell? Cell => cell;
 
+    /// <summary>
+    /// The resolution that goes on, if the process is only reserved. Then this object serves one early call.
+    /// </summary>
+    public NameResolution? Unfinished { get; init; }
+
     /// <summary>The endpoint of the process. Made when it is first used: most first calls need another one.</summary>
-    public ProcessEndpoint Endpoint => endpoint ??= owner.EndpointOf(pid, options);
+    public ProcessEndpoint Endpoint => endpoint ??= owner.EndpointOf(this, options);
 
     /// <summary>The endpoint, if the process is on another node.</summary>
     public RemoteEndpoint? Remote => isRemote ? Endpoint as RemoteEndpoint : null;

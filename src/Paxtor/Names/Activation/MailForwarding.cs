@@ -111,6 +111,9 @@ internal sealed class MailForwarding(NameService service)
             busy.Remove(forwarder.Key);
     }
 
+    /// <summary>Whether <see cref="WaitAsync"/> may have to wait, now or once this node's process has ended.</summary>
+    public bool MayHaveMail(LockKey key) => service.Host.Find(key) is not null || busy.ContainsKey(key);
+
     /// <summary>
     /// Waits until this node may use the process that has a name now: its messages must not overtake those that an
     /// earlier process has left here.

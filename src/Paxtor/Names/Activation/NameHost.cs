@@ -105,9 +105,14 @@ internal sealed class NameHost(NameService service, NameClaims claims)
     /// <summary>Ensures that a name has a process. Starts it here, unless the name has one elsewhere.</summary>
     /// <param name="request">The name, and what to start.</param>
     /// <param name="from">The node that asks. Null for this one.</param>
+    /// <param name="earlyCaller">The request, if its sender can send an <see cref="EarlyCall"/>.</param>
     /// <exception cref="ProcessStartException">The process did not start, and the name is released.</exception>
     /// <exception cref="ContractException">This node cannot start such a process.</exception>
-    public async ValueTask<StartNameReply> StartAsync(StartNameRequest request, string? from = null)
+    public async ValueTask<StartNameReply> StartAsync(
+        StartNameRequest request,
+        string? from = null,
+        ReplyAddress? earlyCaller = null
+    )
     {
         Loop.AssertCurrent();
         if (request.IsAsDeclared && Runtime.Declarations.Find(request.Class) is { Names: { } declared })
@@ -161,7 +166,7 @@ internal sealed class NameHost(NameService service, NameClaims claims)
             if (request.MovesFrom != 0)
                 LoopTasks.Run(Loop, RunAsync(added, from));
             else
-                await RunAsync(added).ConfigureAwait(false);
+                await RunAsync(added, earlyCaller: earlyCaller).ConfigureAwait(false);
             StartNameReply reply = await started.WaitAsync().ConfigureAwait(false);
             if (reply.Outcome != StartNameOutcome.UnusableState || !added.IsStateTooNew)
                 return reply;
@@ -276,11 +281,11 @@ internal sealed class NameHost(NameService service, NameClaims claims)
             : new Activation(this, request);
     }
 
-    private async ValueTask RunAsync(Activation name, string? from = null)
+    private async ValueTask RunAsync(Activation name, string? from = null, ReplyAddress? earlyCaller = null)
     {
         try
         {
-            StartNameReply? other = await ClaimAndStartAsync(name, from).ConfigureAwait(false);
+            StartNameReply? other = await ClaimAndStartAsync(name, from, earlyCaller).ConfigureAwait(false);
             if (other is null)
             {
                 Metrics.Started();
@@ -316,7 +321,11 @@ internal sealed class NameHost(NameService service, NameClaims claims)
     }
 
     /// <returns>Null when the process runs, else the reply that says why it does not.</returns>
-    private async ValueTask<StartNameReply?> ClaimAndStartAsync(Activation name, string? from)
+    private async ValueTask<StartNameReply?> ClaimAndStartAsync(
+        Activation name,
+        string? from,
+        ReplyAddress? earlyCaller
+    )
     {
         if (await service.Evacuation.AdmitAsync(name).ConfigureAwait(false) is { } reply)
             return reply;
@@ -338,6 +347,8 @@ internal sealed class NameHost(NameService service, NameClaims claims)
         {
             StartNameRequest request = name.Request;
             (ProcessCell cell, ClassStart begin) = await ReserveAsync(request).ConfigureAwait(false);
+            begin.EarlyCall = earlyCaller?.Invite(cell);
+            earlyCaller = null;
             begin.Chain = chain;
             ClaimRecord claim = new(
                 cell.Pid,

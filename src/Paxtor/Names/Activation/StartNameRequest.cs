@@ -98,7 +98,8 @@ internal sealed record StartNameRequest
     public bool IsOfClass => Arguments.Length == 0 && KeyText.Parts(Key.Encoded) is [var first, _] && first == Class;
 
     /// <summary>Writes the frame that sends the request to another node.</summary>
-    public void Write(ProtoWriter writer, RequestId id) => StartNameCodec.ToFrame(id, this).Write(writer);
+    public void Write(ProtoWriter writer, RequestId id, bool callsEarly = false) =>
+        (StartNameCodec.ToFrame(id, this) with { CallsEarly = callsEarly }).Write(writer);
 
     /// <summary>Returns what is requested, for error messages.</summary>
     public override string ToString() => $"The start of the actor {Key}";

@@ -38,6 +38,17 @@ internal sealed class NameLookup(NamedProcessSpec spec) : PendingResult<Pid>
     /// </summary>
     public TimeSpan ProblemTimeout { get; init; } = System.Threading.Timeout.InfiniteTimeSpan;
 
+    /// <summary>
+    /// Whether it is for a call that has found no process in the cache, and can be sent as an <see cref="EarlyCall"/>.
+    /// </summary>
+    public bool CallsEarly { get; init; }
+
+    /// <summary>The resolution, if the result is only a reserved process. It goes on without this lookup.</summary>
+    public NameResolution? Unfinished { get; private set; }
+
+    /// <summary>The <see cref="Unfinished"/> resolution of the last lookup, whose early call was not handled.</summary>
+    public NameResolution? Resumes { get; init; }
+
     /// <summary>The last problem. Other lookups of the name share the object, so it is not thrown.</summary>
     private Exception? Problem { get; set; }
 
@@ -61,10 +72,23 @@ internal sealed class NameLookup(NamedProcessSpec spec) : PendingResult<Pid>
     {
         if (pid == NotPid && (Unreachable is null || pid.Node != from))
             return IsWaiting;
-        if (TrySetResult(pid))
-            NameMetrics.Found(Scheduler.CallTime.GetElapsedTime(begunAt));
+        if (TrySetResult(pid) && Resumes is null)
+            RecordFound();
         return false;
     }
+
+    /// <summary>Sets a process that is only reserved, if the caller has the time for an early call.</summary>
+    public bool TryAnswerEarly(Pid reserved, NameResolution resolution)
+    {
+        long left = TimeoutStamps - (Scheduler.CallTime.GetTimestamp() - begunAt);
+        if (!IsWaiting || left < Sweeper!.ToStamps(EarlyCalls.LeastTimeout))
+            return false;
+        Unfinished = resolution;
+        return TrySetResult(reserved);
+    }
+
+    /// <summary>Records the time since its beginning in the metrics.</summary>
+    public void RecordFound() => NameMetrics.Found(Scheduler.CallTime.GetElapsedTime(begunAt));
 
     /// <summary>Records a problem. The lookup goes on until <see cref="ProblemTimeout"/> or its time-out.</summary>
     public void SetProblem(Exception problem)

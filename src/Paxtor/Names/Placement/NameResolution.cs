@@ -9,7 +9,6 @@ internal sealed class NameResolution
     public NameResolution(NameLookup first)
     {
         First = first;
-        Lookups.Add(first);
         if (first.Unreachable is not null)
             Tried.Add(first.NotPid.Node);
     }
@@ -47,6 +46,12 @@ internal sealed class NameResolution
     /// <summary>The node that has the name, as another node has said last; null when it is not known.</summary>
     public Member? Owner { get; set; }
 
+    /// <summary>The lookup that has got a reserved process, until the process of the name is found.</summary>
+    public NameLookup? Early { get; set; }
+
+    /// <summary>The error that has failed all lookups. The caller of an early call gets it later.</summary>
+    public PaxtorException? Failure { get; private set; }
+
     /// <summary>Whether a lookup still waits.</summary>
     public bool IsWanted
     {
@@ -55,6 +60,13 @@ internal sealed class NameResolution
             Lookups.RemoveAll(static a => !a.IsWaiting);
             return Lookups.Count > 0;
         }
+    }
+
+    /// <summary>Lets the first caller send its call, while the name is claimed for a reserved process.</summary>
+    public void OnReserved(Pid pid)
+    {
+        if (First.TryAnswerEarly(pid, this))
+            Early = First;
     }
 
     /// <summary>Fails the lookups for one method, each with a copy of the error.</summary>
@@ -68,6 +80,7 @@ internal sealed class NameResolution
     /// <summary>Fails all lookups, each with a copy of the error.</summary>
     public void Fail(PaxtorException error)
     {
+        Failure = error;
         foreach (NameLookup lookup in Lookups)
             lookup.TrySetException(error.Copy());
         Lookups.Clear();

@@ -15,7 +15,8 @@ namespace Paxtor.Names;
 /// <remarks>
 /// It usually asks no quorum itself. The chosen node claims the name in one transaction. If a process has the name
 /// already, the same transaction returns that process. If its node lacks the method of a lookup, that node is asked to
-/// move it (<see cref="MethodMoves"/>).
+/// move it (<see cref="MethodMoves"/>). The first caller does not wait for the reply: it gets the process that the node
+/// has reserved, and comes back only if its <see cref="EarlyCall"/> is refused.
 /// </remarks>
 internal sealed class NameResolver(NameService service)
 {
@@ -40,6 +41,8 @@ internal sealed class NameResolver(NameService service)
         Loop.AssertCurrent();
         if (lookup.Status == PendingReplyStatus.Free)
             throw new InvalidOperationException("A lookup was submitted for which no caller waits.");
+        if (TryAnswerAtOnce(lookup))
+            return;
         if (!service.Store.HasQuorum)
             lookup.SetProblem(NoQuorum(lookup.Spec));
         var key = (lookup.Spec.Key, lookup.Spec.Class, lookup.Spec.Restart);
@@ -51,9 +54,29 @@ internal sealed class NameResolver(NameService service)
             return;
         }
 
-        resolution = new NameResolution(lookup);
+        resolution = lookup.Resumes ?? new NameResolution(lookup);
+        resolution.Lookups.Add(lookup);
         open.Add(key, resolution);
         LoopTasks.Run(Loop, RunAsync(key, resolution));
+    }
+
+    /// <summary>
+    /// Ends a lookup whose resolution has just ended. The reply to an early call races with that to the start, and so
+    /// does the caller's next lookup.
+    /// </summary>
+    private bool TryAnswerAtOnce(NameLookup lookup)
+    {
+        if (lookup.Resumes?.Failure is { } failure)
+        {
+            lookup.TrySetException(failure.Copy());
+            return true;
+        }
+
+        return (lookup.CallsEarly || lookup.Resumes is not null)
+            && service.Cache.Find(lookup.Spec) is { } pid
+            && service.Members.OwnerOf(pid) is { HasLeft: false } owner
+            && !Lacks(owner, lookup.Spec, lookup.Method)
+            && !lookup.Answer(pid, service.Node);
     }
 
     private async ValueTask RunAsync((LockKey Key, string Class, NameRestart? Restart) key, NameResolution resolution)
@@ -151,10 +174,15 @@ internal sealed class NameResolver(NameService service)
             )
                 return node != resolution.Owner?.Name;
             service.HostedCounts.Asked(node);
+            Action<Pid>? onReserved =
+                resolution.First is { CallsEarly: true, IsWaiting: true }
+                && !service.Host.Forwarding.MayHaveMail(spec.Key)
+                    ? resolution.OnReserved
+                    : null;
             reply =
                 node == service.Node
                     ? await service.Moves.StartAsync(request).ConfigureAwait(false)
-                    : await service.RequestStartAsync(node, request, timeout).ConfigureAwait(false);
+                    : await service.RequestStartAsync(node, request, timeout, onReserved).ConfigureAwait(false);
         }
         catch (Exception e)
             when (e
@@ -244,6 +272,8 @@ internal sealed class NameResolver(NameService service)
     /// <summary>Gives a process to the lookups, except those for which its node is first asked to move it.</summary>
     private void Answer(NameResolution resolution, Pid pid, string from)
     {
+        resolution.Early?.RecordFound();
+        resolution.Early = null;
         Member? owner = service.Members.OwnerOf(pid);
         for (int i = resolution.Lookups.Count - 1; i >= 0; i--)
         {

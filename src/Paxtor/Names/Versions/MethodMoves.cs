@@ -21,10 +21,14 @@ internal sealed class MethodMoves(NameService service)
     /// Serves a request as <see cref="NameHost.StartAsync"/> does, but never starts or returns an activation that lacks
     /// the requested method.
     /// </summary>
-    public ValueTask<StartNameReply> StartAsync(StartNameRequest request, string? from = null) =>
+    public ValueTask<StartNameReply> StartAsync(
+        StartNameRequest request,
+        string? from = null,
+        ReplyAddress? earlyCaller = null
+    ) =>
         !request.IsRestart && Versions.LacksHere(request.Class, request.Method)
             ? MoveAsync(request)
-            : Host.StartAsync(request, from);
+            : Host.StartAsync(request, from, earlyCaller);
 
     /// <summary>Begins to move an actor whose reminder is due, if its class here has no handler.</summary>
     /// <returns>Whether it moves.</returns>

@@ -117,7 +117,7 @@ internal abstract class OutgoingRequest<T>(Remoting remoting) : PendingResult<T>
 
     public virtual void OnItem(in ItemFrame item)
     {
-        // Only a stream has items. A frame that sends one for a call is an error of the sender, and is ignored.
+        // A frame that sends an item for a call is an error of the sender, and is ignored.
     }
 
     public void OnLost(NodeUnreachableException? unread)

@@ -37,6 +37,9 @@ internal sealed class RemoteRequest<T>(Remoting remoting, object what, Pid targe
     /// <summary>The node, if the request starts a process and so can be part of a cycle.</summary>
     public RemoteTarget? StartsOn { get; init; }
 
+    /// <summary>Gets the process to which the other node invites an <see cref="EarlyCall"/>. On the loop.</summary>
+    public Action<Pid>? OnReserved { get; init; }
+
     internal override bool AwaitsProcess => StartsOn is not null;
 
     internal override WaitTarget? WaitTarget =>
@@ -72,6 +75,12 @@ internal sealed class RemoteRequest<T>(Remoting remoting, object what, Pid targe
 
         long stamps = Remoting.Sweeper.ToStamps(timeout);
         return new ValueTask<T>(this, Send(link, writer.Written, target.Incarnation, stamps, cancellationToken));
+    }
+
+    public override void OnItem(in ItemFrame item)
+    {
+        if (OnReserved is not null && IsWaiting)
+            OnReserved(new Pid(Link.Name, Link.Incarnation, ReservedProto.Read(item.Payload).Number));
     }
 
     protected override void OnOk(in ReplyFrame reply) => TrySetResult(read(reply, Link));

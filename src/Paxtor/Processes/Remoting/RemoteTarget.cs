@@ -17,6 +17,9 @@ internal sealed class RemoteTarget(Remoting remoting, NodeLink link, Pid pid, st
     /// <summary>The name in the cluster by which the process was found, for error messages. Null for none.</summary>
     public NamedProcessSpec? Spec { get; set; }
 
+    /// <summary>Whether the process is only reserved, so that a call to it is an <see cref="EarlyCall"/>.</summary>
+    public bool IsReserved { get; set; }
+
     /// <summary>Names the process in error messages.</summary>
     public string Whom => Name is null ? CallErrors.Whom(Pid, Spec?.Key) : ToString();
 
@@ -106,6 +109,7 @@ internal sealed class RemoteTarget(Remoting remoting, NodeLink link, Pid pid, st
                 : activity is { IdFormat: ActivityIdFormat.W3C } ? TraceBytes.Write(activity.Context, context)
                 : default,
             Baggage = trace is null ? default : trace.WriteBaggage(),
+            Early = IsReserved,
             Context = trace?.Context is { } flowing ? flowing.Write() : default,
         };
         return frame.Begin(writer, kind);

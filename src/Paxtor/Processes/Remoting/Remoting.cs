@@ -87,6 +87,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
         loop.AtEndOfTurn(Flush);
         members.Observe(OnMembersChanged);
         flowControl = new MailboxFlowControl(loop, runtime);
+        EarlyCalls = new EarlyCalls(loop);
         Server = new RequestServer(this, runtime, declarations, flowControl);
         idleTimer = loop.CreateTimer(static s => ((Remoting)s!).OnIdleTimer(), this);
         idleTimer.Arm(options.IdleTimeout / 2);
@@ -123,6 +124,8 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
     public RequestTable Requests { get; }
 
     public RequestServer Server { get; }
+
+    public EarlyCalls EarlyCalls { get; }
 
     public CallTimeoutSweeper Sweeper => runtime.Sweeper;
 
@@ -207,9 +210,10 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
         RequestPayloadWriter write,
         ReplyReader<T> read,
         TimeSpan timeout,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        Action<Pid>? onReserved = null
     ) =>
-        new RemoteRequest<T>(this, what, new Pid(node, 0, 0), read) { Loop = Loop }.SendAsync(
+        new RemoteRequest<T>(this, what, new Pid(node, 0, 0), read) { Loop = Loop, OnReserved = onReserved }.SendAsync(
             write,
             timeout,
             cancellationToken
@@ -310,6 +314,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
         closed = true;
         idleTimer.Dispose();
         flowControl.Close();
+        EarlyCalls.Dispose();
         foreach (string node in links.Keys.Order(StringComparer.Ordinal))
             LinkOf(node)?.Close(inOrder);
         runtime.Lost.Flush();

@@ -33,6 +33,9 @@ internal sealed class ClassStart(ProcessSpec spec) : PendingReply<Pid>
     /// <summary>The chains of the call that waits for the start. Null for none.</summary>
     public CallContext? Chain { get; set; }
 
+    /// <summary>The place of a call that arrives before the process has started. Null if none is invited.</summary>
+    public EarlyCall? EarlyCall { get; set; }
+
     protected override EventLoop? AwaiterLoop => Loop;
 
     internal override bool IsUsedOnce => true;
@@ -63,6 +66,7 @@ internal sealed class ClassStart(ProcessSpec spec) : PendingReply<Pid>
     {
         cell = process;
         process.RequestExit(ExitReason.Normal);
+        EarlyCall?.Refuse();
         process.Launch();
     }
 
@@ -125,6 +129,7 @@ internal sealed class ClassStart(ProcessSpec spec) : PendingReply<Pid>
     /// <summary>Called when the process has ended before it had started.</summary>
     public void Fail(ExitReason reason, Exception? error)
     {
+        EarlyCall?.Refuse();
         string why = error is null
             ? $"{reason}"
             : $"{error.GetType().FullName}: {FaultInfo.Text(error, static e => e.Message)}";
@@ -146,6 +151,7 @@ internal sealed class ClassStart(ProcessSpec spec) : PendingReply<Pid>
         }
 
         stage = Stage.Body;
+        EarlyCall?.Deliver();
         TrySetResult(cell.Pid);
         if (cell.Target is not IProcessBody body)
             return true;

@@ -55,13 +55,15 @@ internal interface IRemoting
     /// <param name="read">Reads the result from the reply.</param>
     /// <param name="timeout">How long the reply may take.</param>
     /// <param name="cancellationToken">Ends the wait. The other node goes on with the request.</param>
+    /// <param name="onReserved">Gets the process to which the other node invites an <see cref="EarlyCall"/>.</param>
     ValueTask<T> RequestOnLoopAsync<T>(
         string node,
         object what,
         RequestPayloadWriter write,
         ReplyReader<T> read,
         TimeSpan timeout,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        Action<Pid>? onReserved = null
     );
 
     /// <summary>Finds the process that has a name on another node.</summary>

@@ -91,6 +91,15 @@ internal readonly ref partial struct IsAliveFrame
     }
 }
 
+internal readonly ref partial struct ReservedProto
+{
+    partial void Validate()
+    {
+        if (Number <= 0)
+            throw new WireFormatException("a reserved actor has no number");
+    }
+}
+
 internal readonly ref partial struct ClosingFrame
 {
     partial void Validate()

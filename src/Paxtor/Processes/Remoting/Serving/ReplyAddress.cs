@@ -53,6 +53,17 @@ internal readonly record struct ReplyAddress(Remoting Remoting, NodeLink Link, l
 
     public void Number(long number) => Send(new ReplyFrame { Id = Id, Number = number });
 
+    /// <summary>Invites a call to the process that is reserved for the request, before the reply. On the loop.</summary>
+    public EarlyCall Invite(ProcessCell cell)
+    {
+        ProtoWriter writer = new(128);
+        int mark = ItemFrame.Begin(writer, Id);
+        new ReservedProto(cell.Number).Write(writer);
+        writer.EndMessage(mark);
+        Link.SendOnConnection(writer.Written, Epoch);
+        return Remoting.EarlyCalls.Expect(cell);
+    }
+
     /// <summary>Sends the result of a request that is not a call.</summary>
     public void Payload(ReadOnlySpan<byte> payload) => Send(new ReplyFrame { Id = Id, Payload = payload });
 

@@ -102,9 +102,15 @@ internal sealed class RequestServer(
 
     private void Deliver(NodeLink link, ProcessFrameKind kind, in CallFrame frame, IServedMessage message)
     {
+        bool isEarly = frame.Early && kind == ProcessFrameKind.Call;
+        if (isEarly && remoting.EarlyCalls.TryHold(frame.Number, message))
+            return;
         bool isSend = kind == ProcessFrameKind.Send;
         bool followsName = isSend && frame.TimeoutOrCredit != CallFrame.Pinned;
         ProcessCell? cell = frame.Number != 0 ? runtime.Find(frame.Number) : runtime.Find(frame.Name!);
+        // Nothing could take the call out of the mailbox again, however long the start takes.
+        if (isEarly && cell is { Phase: ProcessPhase.Starting })
+            cell = null;
         IMailbox? mailbox = cell;
         PostResult result = (followsName ? cell?.ClusterName?.OnRemoteMessage(link.Name, message.Message) : null)
             ?? cell?.Post(message.Message, isSent: isSend)

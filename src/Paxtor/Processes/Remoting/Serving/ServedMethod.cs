@@ -34,7 +34,7 @@ internal interface IServedMessage
 {
     ProcessMessage Message { get; }
 
-    /// <summary>Called when no process has accepted the message. On the loop.</summary>
+    /// <summary>Called when no process has accepted the message. On the loop, unless it is a call.</summary>
     void Refuse(PostResult result, string whom);
 }
 
