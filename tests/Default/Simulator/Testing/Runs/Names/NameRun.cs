@@ -8,8 +8,9 @@ namespace Paxtor.Testing.Tests.Runs.Names;
 
 /// <summary>
 /// One simulated run: clients use names by chance while nodes are killed, paused, leave and are cut off. At any moment
-/// who acts in a name is the one who was given it last, and its tokens grow; when all is well again, every permanent
-/// name runs, and every name answers, even if no process starts on one node.
+/// who acts in a name is the one who was given it last, its tokens grow, and no call is handled twice or after its
+/// refusal; when all is well again, every permanent name runs, and every name answers, even if no process starts on one
+/// node.
 /// </summary>
 internal sealed class NameRun
 {
@@ -289,7 +290,7 @@ internal sealed class NameRun
                 if (own.Next(10) == 0)
                     await tenant.ExitAsync();
                 else
-                    await tenant.UseAsync();
+                    await tenancy.UseAsync(tenant);
                 answered++;
                 tenancy.Counts.Add("uses answered");
             }
@@ -317,7 +318,7 @@ internal sealed class NameRun
                 try
                 {
                     problem = $"{key} from {node.Name}, asked {last}";
-                    await node.Processes.Get<ITenant>(NameOf(node, key, Permanent.Contains(key))).UseAsync();
+                    await tenancy.UseAsync(node.Processes.Get<ITenant>(NameOf(node, key, Permanent.Contains(key))));
                     answered++;
                     done = true;
                 }

@@ -15,6 +15,10 @@ internal sealed class Tenancy : IDisposable
     private readonly HashSet<(LockKey Key, Pid Pid)> running = [];
     private readonly HashSet<LockKey> claimed = [];
 
+    /// <summary>For each call that was handled, or whose caller was told that it was not: what has happened.</summary>
+    private readonly Dictionary<int, string> outcomes = [];
+    private int calls;
+
     /// <summary>
     /// The handlers that have begun and not returned, with the number of pauses of their nodes before.
     /// </summary>
@@ -104,6 +108,23 @@ internal sealed class Tenancy : IDisposable
             Fail($"{pid} acts as {tenure.Key} after its end.");
     }
 
+    /// <summary>Makes a call with a number of its own, and checks what its exception promises.</summary>
+    public async ValueTask UseAsync(ITenant tenant)
+    {
+        int call = ++calls;
+        try
+        {
+            await tenant.UseAsync(call);
+        }
+        catch (PaxtorException e) when (e is not (CallInterruptedException or CallFaultedException))
+        {
+            Record(call, $"reported as not handled by a {e.GetType().Name}");
+            throw;
+        }
+    }
+
+    public void Handle(int call, Pid pid) => Record(call, $"handled by {pid}");
+
     public void End(NameTenure tenure, Pid pid) => running.Remove((tenure.Key, pid));
 
     /// <summary>
@@ -121,6 +142,12 @@ internal sealed class Tenancy : IDisposable
     }
 
     public void Dispose() => All.TryRemove(Id, out _);
+
+    private void Record(int call, string outcome)
+    {
+        if (!outcomes.TryAdd(call, outcome))
+            Fail($"A call has two outcomes: it was {outcomes[call]}, and then {outcome}.");
+    }
 
     private void Fail(string what) => cluster.Simulation.Fail(new SimulationException(what));
 }

@@ -3,7 +3,7 @@ namespace Paxtor.Testing.Tests.Runs.Names;
 [ProcessContract("tenant")]
 internal interface ITenant
 {
-    ValueTask<long> UseAsync();
+    ValueTask<long> UseAsync(int call);
 
     ValueTask ExitAsync();
 }
@@ -24,8 +24,9 @@ internal sealed class Tenant : ITenant, IDisposable
         this.tenancy.Begin(tenure, context.Self);
     }
 
-    public async ValueTask<long> UseAsync()
+    public async ValueTask<long> UseAsync(int call)
     {
+        tenancy.Handle(call, context.Self);
         tenancy.Act(tenure, context.Self);
         await tenancy.WorkAsync(tenure, context.Self);
         return tenure.Token;
