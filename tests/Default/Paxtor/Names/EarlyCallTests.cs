@@ -54,6 +54,17 @@ public sealed class EarlyCallTests
     public void CallWithAShortTimeout_WaitsForTheStart() =>
         Assert.Equal(4 + 2, Ways(async () => await Cart("cart", seconds: 0.5).AddAsync(1)));
 
+    /// <summary>Older nodes do not ask for an invitation either.</summary>
+    [Fact]
+    public void LookupWithoutACall_GetsOnlyAProcessThatHasStarted() =>
+        Run(async () =>
+        {
+            await Caller.Processes.WhereIsAsync(Name("cart", "starts slowly", Host.Name));
+            Assert.Contains(board.Lines, static l =>
+                l.StartsWith("started", StringComparison.Ordinal) && l.Contains("cart", StringComparison.Ordinal)
+            );
+        });
+
     [Fact]
     public void CallWithoutATimeout_IsEarlyToo() =>
         Assert.Equal(4, Ways(async () => await Cart("cart", seconds: -0.001).AddAsync(1)));
@@ -90,6 +101,13 @@ public sealed class EarlyCallTests
             )
         );
         Run(async () => Assert.Equal(0, await Cart("cart", "starts slowly").AddAsync(0)));
+    }
+
+    [Fact]
+    public void CallThatArrivesLateAtASlowStart_IsRefusedToo()
+    {
+        cluster.Simulation.After(Way * 1.5, () => Caller.Pause(TimeSpan.FromMilliseconds(300)));
+        StartThatOutlastsTheCall_NeverGetsIt_AndTheCallerKnowsThat();
     }
 
     [Fact]
@@ -156,7 +174,7 @@ public sealed class EarlyCallTests
 
     private void Run(Func<Task> code) => SimulatedNameTests.Run(cluster, Caller, code);
 
-    /// <summary>Returns how many ways some code takes. The rest, such as the voter's disk, takes less than one.</summary>
+    /// <summary>Returns how many ways some code takes. The voter's disk takes less than one.</summary>
     private int Ways(Func<Task> code)
     {
         TimeSpan begun = cluster.Simulation.Now;

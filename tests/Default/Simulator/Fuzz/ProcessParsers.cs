@@ -228,6 +228,7 @@ internal static class ProcessParsers
         Parser.Unless<ForeignValueException>(() => _ = SpecRecord.Decode(stored).StartTimeout);
         Parser.Unless<ForeignValueException>(() => LockQueueRecord.Decode(stored));
         Parser.Unless<WireFormatException>(() => StartNameReplyCodec.Read(input));
+        Parser.Unless<WireFormatException>(() => ReservedProto.Read(input));
         Parser.Unless<WireFormatException>(() => NameCountCodec.Read(input));
         Parser.Unless<WireFormatException>(() => CommandResult.Read(input));
     }

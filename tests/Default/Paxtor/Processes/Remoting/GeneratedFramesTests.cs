@@ -294,6 +294,18 @@ public sealed class GeneratedFramesTests
     }
 
     [Fact]
+    public void InvitationOfAnEarlyCall_ReadsAsGenerated_AndNeedsANumber()
+    {
+        StartNameRequest request = StartNameFrame.Read(Samples.NameStart().AsSpan(1)).ToRequest();
+        byte[] asking = Samples.Written(w => request.Write(w, Samples.Id, callsEarly: true));
+        Assert.True(Wired.StartName.Parser.ParseFrom(asking.AsSpan(1)).CallsEarly);
+        Assert.False(Wired.StartName.Parser.ParseFrom(Samples.NameStart().AsSpan(1)).CallsEarly);
+        Assert.True(CallFrame.Read(new Wired.Call { Number = 9, Early = true }.ToByteArray()).Early);
+        Assert.Equal(9, ReservedProto.Read(new Wired.Reserved { Number = 9 }.ToByteArray()).Number);
+        Assert.Throws<WireFormatException>(static () => ReservedProto.Read([]));
+    }
+
+    [Fact]
     public void CountOfNames_ReadsAsGeneratedAndBack()
     {
         Wired.CountNames request = Wired.CountNames.Parser.ParseFrom(
