@@ -43,6 +43,12 @@ internal sealed class NameLookup(NamedProcessSpec spec) : PendingResult<Pid>
     /// </summary>
     public bool CallsEarly { get; init; }
 
+    /// <summary>Whether its caller still waits, and has the time for an early call.</summary>
+    public bool TakesReserved =>
+        CallsEarly
+        && IsWaiting
+        && TimeoutStamps - (Scheduler.CallTime.GetTimestamp() - begunAt) >= Sweeper!.ToStamps(EarlyCalls.LeastTimeout);
+
     /// <summary>The resolution, if the result is only a reserved process. It goes on without this lookup.</summary>
     public NameResolution? Unfinished { get; private set; }
 
@@ -77,11 +83,10 @@ internal sealed class NameLookup(NamedProcessSpec spec) : PendingResult<Pid>
         return false;
     }
 
-    /// <summary>Sets a process that is only reserved, if the caller has the time for an early call.</summary>
+    /// <summary>Sets a process that is only reserved, if the caller <see cref="TakesReserved"/>.</summary>
     public bool TryAnswerEarly(Pid reserved, NameResolution resolution)
     {
-        long left = TimeoutStamps - (Scheduler.CallTime.GetTimestamp() - begunAt);
-        if (!IsWaiting || left < Sweeper!.ToStamps(EarlyCalls.LeastTimeout))
+        if (!TakesReserved)
             return false;
         Unfinished = resolution;
         return TrySetResult(reserved);

@@ -175,8 +175,7 @@ internal sealed class NameResolver(NameService service)
                 return node != resolution.Owner?.Name;
             service.HostedCounts.Asked(node);
             Action<Pid>? onReserved =
-                resolution.First is { CallsEarly: true, IsWaiting: true }
-                && !service.Host.Forwarding.MayHaveMail(spec.Key)
+                resolution.First.TakesReserved && !service.Host.Forwarding.MayHaveMail(spec.Key)
                     ? resolution.OnReserved
                     : null;
             reply =
