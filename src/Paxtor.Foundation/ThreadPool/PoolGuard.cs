@@ -104,7 +104,8 @@ internal static class PoolGuard
     private static int LookAtAll()
     {
         Interlocked.Exchange(ref wakesAt, long.MaxValue);
-        int sleep = Math.Min(FireTimers(), CheckWork());
+        // The check comes first, or it would take the loops that the timers have just given to the pool.
+        int sleep = Math.Min(CheckWork(), FireTimers());
         if (Volatile.Read(ref pollsLeft) > 0 && Interlocked.Decrement(ref pollsLeft) >= 0)
             sleep = Math.Min(sleep, 1);
         if (sleep == int.MaxValue || !HasLoops)

@@ -125,7 +125,7 @@ internal sealed class ClusterHistory(string voter, StoreStateMachine machine, IS
         }
     }
 
-    /// <summary>Adds the events that had to wait for others. Called at each heartbeat.</summary>
+    /// <summary>Adds the events that had to wait for others. Called at each tick.</summary>
     public void Tick()
     {
         if (joining.Count > 0)

@@ -474,9 +474,9 @@ internal sealed class QuorumVoter : INetworkHandler
         driver?.RouteChanged = true; // route held requests again at each tick
         GuardWatches(now);
         LeaveIfDue();
+        ticker.Arm(driver, IsWell);
         if (ticker.Rest > 0)
             status.SendSoon();
-        ticker.Arm(driver, IsWell);
     }
 
     /// <summary>

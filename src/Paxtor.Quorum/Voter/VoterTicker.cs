@@ -6,7 +6,7 @@ namespace Paxtor.Quorum.Voter;
 
 /// <summary>
 /// Times the ticks of a voter, one for each heartbeat. A sole voter that is idle, and that no node is connected to,
-/// rests: it ticks only as often as its own client expects a status. Any change ends the rest at once.
+/// rests: it ticks only as often as its own client expects a status. A write or a connection ends the rest.
 /// </summary>
 internal sealed class VoterTicker(QuorumVoterOptions options, EventLoop loop, PeerConnections connections, Action tick)
 {
@@ -26,7 +26,9 @@ internal sealed class VoterTicker(QuorumVoterOptions options, EventLoop loop, Pe
     /// <param name="isWell">Whether the voter has a quorum and no problem, and is not leaving.</param>
     public void Arm(RaftDriver? driver, bool isWell)
     {
-        isResting = isWell && IsIdleAlone(driver) && !driver!.HasLeaseEndingWithin(options.StatusInterval);
+        // A shorter pause passes for a rest, and so extends no lease.
+        TimeSpan longestUnnoticed = options.StatusInterval + options.ElectionTimeout;
+        isResting = isWell && IsIdleAlone(driver) && !driver!.HasLeaseEndingWithin(longestUnnoticed);
         lastIndex = driver?.Raft.LastIndex ?? 0;
         Rest = isResting ? loop.Time.ToTimestamp(options.StatusInterval - options.HeartbeatInterval) : 0;
         if (isResting)

@@ -198,8 +198,12 @@ internal sealed class NamedEndpoint(
     public void Forget(ResolvedName resolved)
     {
         // A process that has refused an early call may have started since.
-        if (resolved.Unfinished is not null)
-            return;
+        if (resolved.Unfinished is null)
+            Drop(resolved);
+    }
+
+    private void Drop(ResolvedName resolved)
+    {
         names.Cache.Drop(spec, resolved.Pid);
         if (ReferenceEquals(known, resolved))
             known = null;
@@ -260,7 +264,7 @@ internal sealed class NamedEndpoint(
             }
             catch (CallInterruptedException)
             {
-                Forget(resolved);
+                Drop(resolved);
                 throw;
             }
             catch (TimeoutException e)
@@ -563,7 +567,7 @@ internal sealed class ResolvedName(NamedEndpoint owner, Pid pid, Member? member,
     public ProcessCell? Cell => cell;
 
     /// <summary>
-    /// The resolution that goes on, if the process is only reserved. Then this object serves one early call.
+    /// The resolution to resume, if the process is only reserved. Then this object serves one early call.
     /// </summary>
     public NameResolution? Unfinished { get; init; }
 

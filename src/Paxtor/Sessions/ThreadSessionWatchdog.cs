@@ -145,8 +145,8 @@ internal sealed class ThreadSessionWatchdog : ISessionWatchdog, IDisposable
             }
 
             // The guard's sleep has stood still too if the machine was suspended, and a renewal may be overdue.
-            if (loop.Time.GetElapsedTime(lookedAt, begun) > MaxSleep * 2)
-                PoolGuard.LookWithin(0);
+            if (loop.Time.GetElapsedTime(lookedAt, begun) > MaxSleep * 2 && PoolGuard.HasLoops)
+                PoolGuard.Wake();
             lookedAt = begun;
             watched.RemoveAll(static s => s.IsLost);
             long now = loop.Time.GetTimestamp();

@@ -27,9 +27,10 @@ internal static class GuardWorker
     private static long CountSleeps(SerialLoop loop)
     {
         WaitForTimer(loop, TimeSpan.FromMilliseconds(200));
-        long before = GuardSleeps();
+        string guard = Directory.GetDirectories("/proc/self/task").Single(IsGuard);
+        long before = SleepsOf(guard);
         WaitForTimer(loop, TimeSpan.FromSeconds(1));
-        return GuardSleeps() - before;
+        return SleepsOf(guard) - before;
     }
 
     /// <summary>Runs the loop inline, since a post to the pool would make the guard check for a while.</summary>
@@ -37,8 +38,10 @@ internal static class GuardWorker
     {
         for (int i = 0; i < 300; i++)
         {
-            Thread.SpinWait(i % 30);
-            WaitForTimer(loop, Long);
+            // A thread that blocks would wake only once the guard sleeps again.
+            Task fired = StartTimer(loop, Long);
+            while (!fired.IsCompleted)
+                Thread.SpinWait(1 + (i % 30));
         }
 
         return "FIRED";
@@ -67,20 +70,32 @@ internal static class GuardWorker
 
     private static SerialLoop NewLoop() => new(TimeProvider.System, 1, static e => Environment.FailFast(null, e));
 
-    private static void WaitForTimer(SerialLoop loop, TimeSpan length)
+    private static void WaitForTimer(SerialLoop loop, TimeSpan length) => StartTimer(loop, length).Wait();
+
+    private static Task StartTimer(SerialLoop loop, TimeSpan length)
     {
         TaskCompletionSource fired = new();
         loop.PostInline(new Item(() => loop.CreateTimer(_ => fired.SetResult(), null).Arm(length)));
-        fired.Task.Wait();
+        return fired.Task;
     }
 
-    private static long GuardSleeps()
+    private static bool IsGuard(string thread)
+    {
+        try
+        {
+            return File.ReadAllText($"{thread}/comm").StartsWith("Paxtor pool", StringComparison.Ordinal);
+        }
+        catch (IOException)
+        {
+            // The thread has exited.
+            return false;
+        }
+    }
+
+    private static long SleepsOf(string thread)
     {
         const string Label = "voluntary_ctxt_switches:";
-        string line = Directory
-            .GetDirectories("/proc/self/task")
-            .Where(static t => File.ReadAllText($"{t}/comm").StartsWith("Paxtor pool", StringComparison.Ordinal))
-            .SelectMany(static t => File.ReadLines($"{t}/status"))
+        string line = File.ReadLines($"{thread}/status")
             .Single(static l => l.StartsWith(Label, StringComparison.Ordinal));
         return long.Parse(line[Label.Length..], CultureInfo.InvariantCulture);
     }

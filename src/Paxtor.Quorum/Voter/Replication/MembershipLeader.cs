@@ -86,7 +86,7 @@ internal sealed partial class MembershipLeader(
         }
     }
 
-    /// <summary>Takes the next step, if there is one. Called at each heartbeat.</summary>
+    /// <summary>Takes the next step, if there is one. Called at each tick.</summary>
     public void Tick()
     {
         if (!Leads)

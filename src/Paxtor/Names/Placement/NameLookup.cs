@@ -49,7 +49,7 @@ internal sealed class NameLookup(NamedProcessSpec spec) : PendingResult<Pid>
         && IsWaiting
         && TimeoutStamps - (Scheduler.CallTime.GetTimestamp() - begunAt) >= Sweeper!.ToStamps(EarlyCalls.LeastTimeout);
 
-    /// <summary>The resolution, if the result is only a reserved process. It goes on without this lookup.</summary>
+    /// <summary>The resolution, if the result is only a reserved process. A later lookup may resume it.</summary>
     public NameResolution? Unfinished { get; private set; }
 
     /// <summary>The <see cref="Unfinished"/> resolution of the last lookup, whose early call was not handled.</summary>

@@ -61,8 +61,8 @@ internal sealed class NameResolver(NameService service)
     }
 
     /// <summary>
-    /// Ends a lookup whose resolution has just ended. The reply to an early call races with that to the start, and so
-    /// does the caller's next lookup.
+    /// Ends a lookup with what became known after its caller looked: the error of the resolution that it resumes, or a
+    /// process in the cache.
     /// </summary>
     private bool TryAnswerAtOnce(NameLookup lookup)
     {
@@ -311,8 +311,8 @@ internal sealed class NameResolver(NameService service)
     private QuorumUnavailableException NoQuorum(NamedProcessSpec spec) =>
         StoreObstacle.Error(
             service.Store,
-            $"There is no quorum to start or find the actor {spec}. It was not started, and nothing was sent to it.",
-            $"The actor {spec} was not started, and nothing was sent to it."
+            $"There is no quorum to start or find the actor {spec}. It was not started, and has handled nothing.",
+            $"The actor {spec} was not started, and has handled nothing."
         );
 
     /// <summary>

@@ -107,7 +107,7 @@ internal abstract class OutgoingRequest<T>(Remoting remoting) : PendingResult<T>
     {
         if (!TryTakeEnd())
             return;
-        OnAnswered();
+        OnAnswered(reply.Status);
         ReleaseUnlessAwaited();
         if (reply.Status == ReplyStatus.Ok)
             OnOk(reply);
@@ -131,7 +131,7 @@ internal abstract class OutgoingRequest<T>(Remoting remoting) : PendingResult<T>
     /// <summary>
     /// Called when the other node has replied, with a result or an error. On the loop, before the caller continues.
     /// </summary>
-    protected virtual void OnAnswered() { }
+    protected virtual void OnAnswered(ReplyStatus status) { }
 
     /// <summary>Makes the exception for a reply with an error. On the loop.</summary>
     protected abstract Exception ErrorOf(in ReplyFrame reply);

@@ -69,9 +69,10 @@ internal sealed class RemoteCall<T>(Remoting remoting, RequestPools pool) : Outg
         return Send(to.Link, writer.Written, to.Incarnation, to.TimeoutStamps, cancellationToken);
     }
 
-    protected override void OnAnswered()
+    protected override void OnAnswered(ReplyStatus status)
     {
-        if (begun != 0)
+        // An early call that is refused is sent again, and measured then.
+        if (begun != 0 && !(target.IsReserved && status == ReplyStatus.NotFound))
             RemotingMetrics.CallDuration.Record(Remoting.Sweeper.Scheduler.Time.GetElapsedTime(begun).TotalSeconds);
     }
 

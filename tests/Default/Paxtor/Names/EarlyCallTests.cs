@@ -120,8 +120,8 @@ public sealed class EarlyCallTests
     }
 
     /// <summary>
-    /// The host invites the call after one way, and the call leaves after two. From then on the caller cannot know
-    /// whether it ran, until a slow start refuses it.
+    /// The host invites the call after one way, and the call leaves after two, unless the caller knows the host to be
+    /// gone. From then on the caller cannot know whether it ran, until a slow start refuses it.
     /// </summary>
     [Theory]
     [InlineData(NodeEndKind.Machine, 0.5, "", true)]

@@ -25,13 +25,14 @@ internal sealed class EarlyCalls : IDisposable
     // By the number of the process: the calls that were invited since the last tick, and in the period before.
     private Dictionary<long, EarlyCall> young = [];
     private Dictionary<long, EarlyCall> old = [];
+    private bool disposed;
 
     public EarlyCalls(EventLoop loop) => timer = loop.CreateTimer(static s => ((EarlyCalls)s!).OnTick(), this);
 
     /// <summary>Makes the place for the call that was just invited to a reserved process.</summary>
     public EarlyCall Expect(ProcessCell cell)
     {
-        if (young.Count == 0 && old.Count == 0)
+        if (young.Count == 0 && old.Count == 0 && !disposed)
             timer.Arm(Tick);
         EarlyCall call = new(cell);
         young.Add(cell.Number, call);
@@ -45,6 +46,7 @@ internal sealed class EarlyCalls : IDisposable
     /// <summary>Refuses all calls, because this node stops.</summary>
     public void Dispose()
     {
+        disposed = true;
         Refuse(old);
         Refuse(young);
         timer.Dispose();

@@ -54,6 +54,23 @@ public sealed class RestingVoterTests
         Assert.InRange(run.Simulation.Now - renewed, timeToLive, timeToLive + (Heartbeat * 1.5));
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(130)]
+    [InlineData(260)]
+    [InlineData(390)]
+    public void PausedBrieflyAcrossADeadline_ExtendsTheLease(int renewedAfter)
+    {
+        run.On(voter, s => s.GrantLeaseAsync(Lease, TimeSpan.FromSeconds(5)).AsTask());
+        // The renewal moves the deadline away from the ticks, which begin anew with each write.
+        run.For(TimeSpan.FromMilliseconds(1_000 + renewedAfter));
+        run.On(voter, s => s.KeepAliveAsync(Lease).AsTask());
+        run.For(TimeSpan.FromSeconds(4.3));
+        voter.Pause(TimeSpan.FromSeconds(0.9));
+        run.For(TimeSpan.FromSeconds(1.3));
+        Assert.NotNull(voter.Voter!.Machine.FindLease(Lease));
+    }
+
     [Fact]
     public void Paused_ExtendsItsLeases()
     {
