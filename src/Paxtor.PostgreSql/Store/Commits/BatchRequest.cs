@@ -8,7 +8,9 @@ internal abstract class BatchRequest : Request
 {
     public int FirstStep { get; protected set; }
 
-    /// <summary>Whether no request follows its answer soon, as when that leaves the caller waiting for a lock.</summary>
+    /// <summary>
+    /// Whether no request follows its answer soon, as when that leaves the caller waiting for a lock.
+    /// </summary>
     public bool ExpectsNoRequest { get; protected set; }
 
     /// <summary>See <see cref="Transaction.Ordered"/>. A batch of only such requests may defer its flush.</summary>

@@ -53,7 +53,9 @@ internal readonly record struct ReplyAddress(Remoting Remoting, NodeLink Link, l
 
     public void Number(long number) => Send(new ReplyFrame { Id = Id, Number = number });
 
-    /// <summary>Invites a call to the process that is reserved for the request, before the reply. On the loop.</summary>
+    /// <summary>
+    /// Invites a call to the process that is reserved for the request, before the reply. On the loop.
+    /// </summary>
     public EarlyCall Invite(ProcessCell cell)
     {
         ProtoWriter writer = new(128);
