@@ -65,6 +65,8 @@ internal sealed partial class StarvationMonitor(EventLoop loop, ProcessScheduler
         {
             if (await answered.WaitAsync().ConfigureAwait(false))
                 return true;
+            // The answer may have come right after the tick, before this continued. An idle pool gets no other probe.
+            Queue();
         }
 
         return false;

@@ -4,7 +4,7 @@ using Paxtor.Testing;
 
 namespace Paxtor.Tests.Processes;
 
-/// <summary>The monitor of a pool that is idle at first, and never runs a probe. In virtual time.</summary>
+/// <summary>The monitor of a pool that is idle at first, and runs a probe only when told to. In virtual time.</summary>
 public sealed class StarvationMonitorTests
 {
     private readonly Simulation simulation = new(1);
@@ -44,16 +44,40 @@ public sealed class StarvationMonitorTests
         Assert.True(probe.IsCompletedSuccessfully);
     }
 
+    [Fact]
+    public void AnswerRightAfterATick_EndsTheWait()
+    {
+        Task<bool> probe = null!;
+        loop.RunNow(() =>
+        {
+            // Due with the monitor's tick, which posts the waiter's continuation behind this answer.
+            loop.CreateTimer(_ => pool.Run(), null).Arm(TimeSpan.FromMilliseconds(500));
+            probe = monitor.ProbeAsync(static () => true).AsTask();
+        });
+        simulation.RunFor(TimeSpan.FromMilliseconds(600));
+        loop.RunNow(pool.Run);
+        simulation.RunFor(TimeSpan.FromSeconds(10));
+        Assert.True(probe.IsCompletedSuccessfully);
+    }
+
     private sealed class FakePool(TimeProvider time) : ProcessScheduler
     {
+        private readonly Queue<IThreadPoolWorkItem> waiting = new();
+
         public bool IsIdle { get; set; } = true;
 
-        public int Queued { get; private set; }
+        public int Queued => waiting.Count;
 
         public override TimeProvider Time => time;
 
         public override bool HasSpareThread => IsIdle;
 
-        public override void Queue(IThreadPoolWorkItem item) => Queued++;
+        public override void Queue(IThreadPoolWorkItem item) => waiting.Enqueue(item);
+
+        public void Run()
+        {
+            while (waiting.TryDequeue(out IThreadPoolWorkItem? item))
+                item.Execute();
+        }
     }
 }
