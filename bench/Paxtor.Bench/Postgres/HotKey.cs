@@ -33,9 +33,11 @@ internal static class HotKey
         yield return await MeasureAsync("one node", nodeCount: 1, callers: 1);
         yield return await MeasureAsync("three nodes in turn", nodeCount: 3, callers: 1);
         yield return await MeasureAsync("three nodes at once", nodeCount: 3, callers: 3);
+        yield return await MeasureAsync("one node, shared", nodeCount: 1, callers: 1, LockMode.Shared);
+        yield return await MeasureAsync("one node, semaphore", nodeCount: 1, callers: 1, LockMode.Semaphore(5));
     }
 
-    private static async Task<HotKeyRow> MeasureAsync(string load, int nodeCount, int callers)
+    private static async Task<HotKeyRow> MeasureAsync(string load, int nodeCount, int callers, LockMode mode = default)
     {
         await using Database database = await Database.StartAsync();
         PaxtorNode[] nodes = await Task.WhenAll(Enumerable.Range(0, nodeCount).Select(database.StartNodeAsync));
@@ -63,7 +65,7 @@ internal static class HotKey
                     .Select(async caller =>
                     {
                         for (int i = caller; i < pairs; i += callers)
-                            await (await nodes[i % nodeCount].Locks.AcquireAsync("hot")).DisposeAsync();
+                            await (await nodes[i % nodeCount].Locks.AcquireAsync("hot", mode)).DisposeAsync();
                     })
             );
 
