@@ -286,6 +286,8 @@ END $$;
 --   1. -1 if the batch may be answered before its flush. If it is, its revision is appended to numbers. Or such a
 --      revision, which this batch flushes; then both have the same first key. See DeferredFlush.cs.
 --   2. For each step, the floor of its lock's queue, or 0. Only steps with a floor use the index paxtor_kv_queue.
+--      It is negative if the step's range may be only a part of the queue, whose prefix is then in vals. Such a step
+--      compares its range with an expression, so that the planner cannot prefer the primary key.
 --
 -- While any transaction of the database stays open, the old versions of a row pile up before the newest. So the head
 -- is found by scanning the index backwards, for which the planner needs a range.
@@ -433,9 +435,19 @@ BEGIN
       ELSIF kind = 8 AND n > 0 THEN -- GetNewest
         SELECT {schema}.paxtor_item(key, value, created, modified, version, lease) INTO item FROM {schema}.paxtor_kv
           WHERE {queue} = int8send(c) || keys[i] AND created BETWEEN n AND args[i] ORDER BY created DESC LIMIT 1;
-      ELSIF kind = 9 AND n > 0 THEN -- GetOldest
+      ELSIF kind = 9 AND n < 0 THEN -- GetOldest
         SELECT {schema}.paxtor_item(key, value, created, modified, version, lease) INTO item FROM {schema}.paxtor_kv
-          WHERE {queue} = int8send(c) || keys[i] AND created BETWEEN n AND args[i] ORDER BY created LIMIT 1;
+          WHERE {queue} = int8send(c) || vals[i] AND created BETWEEN -n AND args[i]
+            AND coalesce(long_key, key) >= keys[i] AND coalesce(long_key, key) < stops[i]
+          ORDER BY created LIMIT 1;
+      ELSIF kind = 11 AND n < 0 AND jumps[i] > 0 AND modes[i] & 15 IN (0, 2) THEN -- GetRange: the first, by key or age
+        SELECT string_agg({schema}.paxtor_item(key, CASE WHEN length(value) > modes[i] >> 4 THEN '' ELSE value END,
+            created, modified, version, lease), '' ORDER BY place, key)
+          INTO item
+          FROM (SELECT *, CASE WHEN modes[i] & 15 = 2 THEN created END AS place FROM {schema}.paxtor_kv
+            WHERE {queue} = int8send(c) || vals[i] AND created BETWEEN -n AND args[i]
+              AND coalesce(long_key, key) >= keys[i] AND coalesce(long_key, key) < stops[i]
+            ORDER BY place, key LIMIT jumps[i]) page;
       ELSIF kind = 8 THEN -- GetNewest
         SELECT * INTO e FROM {schema}.paxtor_kv
           WHERE cluster = c AND key >= keys[i] AND key < stops[i] AND created <= args[i] ORDER BY created DESC LIMIT 1;
@@ -519,7 +531,13 @@ BEGIN
       END IF;
 
     ELSIF kind = 13 THEN -- Count
-      SELECT count(*) INTO n FROM {schema}.paxtor_range(c, keys[i], stops[i]);
+      m := args[steps + 1 + i];
+      IF m < 0 THEN
+        SELECT count(*) INTO n FROM {schema}.paxtor_kv WHERE {queue} = int8send(c) || vals[i] AND created >= -m
+          AND coalesce(long_key, key) >= keys[i] AND coalesce(long_key, key) < stops[i];
+      ELSE
+        SELECT count(*) INTO n FROM {schema}.paxtor_range(c, keys[i], stops[i]);
+      END IF;
       numbers[i] := n;
 
     ELSIF kind = 14 THEN -- DeleteRange

@@ -65,7 +65,7 @@ internal sealed class Batch
     /// <summary>The queues that it has left, for <see cref="QueueFloors"/>; null with earlier routines.</summary>
     public byte[]? NewFloors => Found.ElementAtOrDefault(Count);
 
-    /// <summary>The <see cref="QueueFloors">floor</see> of each step, or 0. May be empty.</summary>
+    /// <summary>The <see cref="QueueFloors">floor</see> of each step, as the routine takes it. May be empty.</summary>
     public List<long> Floors { get; } = [];
 
     /// <summary>Returns the arguments of the steps, and then those that earlier releases' routines ignore.</summary>
@@ -79,13 +79,21 @@ internal sealed class Batch
             Floors.Add(
                 (StepKind)Kinds[i] switch
                 {
-                    StepKind.IsEmpty or StepKind.GetNewest or StepKind.GetOldest => known.OfRange(Keys[i]!, Stops[i]!),
+                    StepKind.IsEmpty or StepKind.GetNewest => known.OfRange(Keys[i]!, Stops[i]!),
+                    StepKind.GetOldest or StepKind.GetRange or StepKind.Count => UseQueueAround(i, known),
                     StepKind.DeleteKey when Modes[i] == (int)KeyGroups.Locks => known.OfEntry(Keys[i]!),
                     StepKind.EnterAll or StepKind.LeaveAll => known.OfEntry(Keys[i]!),
                     _ => 0,
                 }
             );
         }
+    }
+
+    /// <summary>Names the queue that contains a step's range, and returns its floor negated; or 0.</summary>
+    private long UseQueueAround(int step, QueueFloors known)
+    {
+        (Values[step], long floor) = known.Around(Keys[step]!, Stops[step]!);
+        return -floor;
     }
 
     /// <summary>Adds a step, and returns its index.</summary>

@@ -28,6 +28,16 @@ internal sealed class QueueFloors
         return isKnown && KeyRange.Prefix(queue).End == new StoreKey(stop) ? floor : 0;
     }
 
+    /// <summary>Returns the prefix and floor of the queue that contains a range, or null and 0.</summary>
+    /// <remarks>The shared entries of a queue are a range of their own, whose start is one byte longer.</remarks>
+    public (byte[]? Queue, long Floor) Around(byte[] start, byte[] stop)
+    {
+        byte[] prefix = start.Length == 0 || floors.ContainsKey(new StoreKey(start)) ? start : start[..^1];
+        StoreKey queue = new(prefix);
+        bool isKnown = floors.TryGetValue(queue, out long floor);
+        return isKnown && new StoreKey(stop) <= KeyRange.Prefix(queue).End ? (prefix, floor) : (null, 0);
+    }
+
     /// <summary>Records the floors that a batch has found. It must be durable.</summary>
     public void Learn(Batch batch)
     {

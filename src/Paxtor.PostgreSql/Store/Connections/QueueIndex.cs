@@ -17,7 +17,7 @@ internal sealed class QueueIndex(string schema, Func<string, object?> run)
     /// <summary>Whether a batch may send its floors.</summary>
     public bool MayUse(Batch batch)
     {
-        if (isUsable || !batch.Floors.Exists(static floor => floor > 0) || --batchesUntilCheck > 0)
+        if (isUsable || !batch.Floors.Exists(static floor => floor != 0) || --batchesUntilCheck > 0)
             return isUsable;
         batchesUntilCheck = BatchesPerCheck;
         // The age of a frozen row can wrap around, and is then negative.

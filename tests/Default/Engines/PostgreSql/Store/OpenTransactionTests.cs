@@ -11,18 +11,33 @@ public sealed class OpenTransactionTests(PostgreSqlServer server) : IClassFixtur
     private const int Pairs = 400;
     private const string OfKeys = "WHERE relname = 'paxtor_kv'";
 
+    public enum Use
+    {
+        Exclusive,
+        Try,
+        FailedTry,
+        Shared,
+        Semaphore,
+        TwoKeys,
+    }
+
     [Theory]
-    [InlineData(2, 1, false)]
-    [InlineData(2, 1, true)]
-    [InlineData(2, 4, false)]
-    [InlineData(1, 8, false)]
-    public async Task HotLock_ReadsFewDeadEntries(int nodes, int callers, bool tries)
+    [InlineData(2, 1, Use.Exclusive)]
+    [InlineData(2, 4, Use.Exclusive)]
+    [InlineData(1, 8, Use.Exclusive)]
+    [InlineData(2, 1, Use.Try)]
+    [InlineData(2, 1, Use.FailedTry)]
+    [InlineData(2, 1, Use.Shared)]
+    [InlineData(2, 1, Use.Semaphore)]
+    [InlineData(2, 2, Use.Semaphore)]
+    [InlineData(2, 1, Use.TwoKeys)]
+    public async Task HotLock_ReadsFewDeadEntries(int nodes, int callers, Use use)
     {
         string database = await server.CreateDatabaseAsync();
         await server.ExecuteAsync(database, PostgreSqlEngineScript.Create());
         using NpgsqlConnection dump = Begin(database, "SELECT 1");
 
-        await UseLockAsync(database, nodes, callers, tries);
+        await UseLockAsync(database, nodes, callers, use);
 
         string entries = $"SELECT sum(idx_tup_read)::int FROM pg_stat_user_indexes {OfKeys}";
         Assert.InRange((int)(await server.ExecuteAsync(database, entries))!, Pairs, Pairs * 50);
@@ -37,7 +52,7 @@ public sealed class OpenTransactionTests(PostgreSqlServer server) : IClassFixtur
         using NpgsqlConnection writer = Begin(database, "SELECT pg_current_xact_id()");
         await server.ExecuteAsync(database, "UPDATE paxtor.paxtor_kv SET value = 'new'");
 
-        await UseLockAsync(database, nodeCount: 1, callers: 1, tries: false);
+        await UseLockAsync(database, nodeCount: 1, callers: 1, Use.Exclusive);
 
         const string IsIgnored =
             "SELECT indcheckxmin FROM pg_index WHERE indexrelid = 'paxtor.paxtor_kv_queue'::regclass";
@@ -56,7 +71,7 @@ public sealed class OpenTransactionTests(PostgreSqlServer server) : IClassFixtur
     }
 
     /// <summary>Acquires and releases one lock, and waits until the server's statistics include that.</summary>
-    private async Task UseLockAsync(string database, int nodeCount, int callers, bool tries)
+    private async Task UseLockAsync(string database, int nodeCount, int callers, Use use)
     {
         await using (EngineNodes nodes = new())
         {
@@ -71,7 +86,16 @@ public sealed class OpenTransactionTests(PostgreSqlServer server) : IClassFixtur
                 for (int i = caller; i < Pairs; i += callers)
                 {
                     ILocks locks = started[i % nodeCount].Locks;
-                    LockHandle? held = tries ? await locks.TryAcquireAsync("k") : await locks.AcquireAsync("k");
+                    LockHandle? held = use switch
+                    {
+                        Use.Try => await locks.TryAcquireAsync("k"),
+                        Use.Shared => await locks.AcquireAsync("k", LockMode.Shared),
+                        Use.Semaphore => await locks.AcquireAsync("k", LockMode.Semaphore(1)),
+                        Use.TwoKeys => await locks.AcquireAllAsync(["k", "l"]),
+                        _ => await locks.AcquireAsync("k"),
+                    };
+                    if (use == Use.FailedTry)
+                        Assert.Null(await started[(i + 1) % nodeCount].Locks.TryAcquireAsync("k"));
                     await held!.DisposeAsync();
                 }
             }

@@ -55,6 +55,73 @@ public sealed class QueueFloorTests(PostgreSqlServer server) : StoreConformance
             }
         });
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public Task Reads_OfPartsOfAQueue_MatchAModel(int seed) =>
+        OnLoop(async () =>
+        {
+            await Store.GrantLeaseAsync(Lease, Lasting);
+            Random random = new(seed);
+            List<Entry> model = [];
+            for (int round = 0; round < 200; round++)
+            {
+                ICoordinationStore store = random.Next(2) == 0 ? Store : Harness.Other;
+                StoreKey queue = Queues[random.Next(Queues.Length)];
+                if (random.Next(30) < model.Count)
+                {
+                    Entry leaving = model[random.Next(model.Count)];
+                    model.Remove(leaving);
+                    await store.CommitAsync(Transaction.Of(Operation.Delete(leaving.Key)));
+                }
+                else
+                {
+                    byte[] suffix = new byte[16];
+                    random.NextBytes(suffix);
+                    (StoreKey key, int bytes) = (queue.Append(suffix), random.Next(5));
+                    Transaction enter = Transaction.Of(Operation.Put(key, new byte[bytes], Lease));
+                    model.Add(new Entry(key, (await store.CommitAsync(enter)).Revision, bytes));
+                }
+
+                Operation[] reads = [.. Enumerable.Range(0, 8).Select(_ => RandomRead(random, queue, model))];
+                TransactionResult result = await store.CommitAsync(Transaction.Of(reads));
+                for (int i = 0; i < reads.Length; i++)
+                    Check(reads[i], result.Results[i], model);
+            }
+        });
+
+    private static Operation RandomRead(Random random, StoreKey queue, List<Entry> model)
+    {
+        (StoreKey middle, StoreKey end) = (queue.Append([0x80]), KeyRange.Prefix(queue).End);
+        KeyRange[] ranges =
+        [
+            KeyRange.Between(queue, end),
+            KeyRange.Between(queue, middle),
+            KeyRange.Between(middle, end),
+            KeyRange.Between(middle, KeyRange.Prefix(WellKnownKeys.Locks).End),
+        ];
+        Operation read = Operation.Get(
+            ranges[random.Next(ranges.Length)],
+            random.Next(3) == 0 ? SortTarget.Key : SortTarget.CreateRevision,
+            descending: random.Next(5) == 0,
+            limit: random.Next(4),
+            maxCreateRevision: model.Count > 0 && random.Next(3) == 0 ? model[random.Next(model.Count)].Created : 0
+        );
+        return read with { OmitValuesOver = read.SortBy == SortTarget.Key ? random.Next(3) : 0 };
+    }
+
+    private static void Check(Operation read, OperationResult result, List<Entry> model)
+    {
+        List<Entry> inRange = model.FindAll(e => read.Range.Contains(e.Key.Span));
+        IEnumerable<Entry> sorted = read.SortBy == SortTarget.Key ? inRange.OrderBy(e => e.Key) : inRange;
+        IEnumerable<Entry> expected = (read.Descending ? sorted.Reverse() : sorted)
+            .Where(e => read.MaxCreateRevision == 0 || e.Created <= read.MaxCreateRevision)
+            .Take(read.Limit == 0 ? int.MaxValue : read.Limit)
+            .Select(e => read.OmitValuesOver > 0 && e.Bytes > read.OmitValuesOver ? e with { Bytes = 0 } : e);
+        Assert.Equal(expected, result.Items.Select(i => new Entry(i.Key, i.CreateRevision, i.Value.Length)));
+        Assert.True(inRange.Count == result.Count, $"{inRange.Count} entries were counted as {result.Count}.");
+    }
+
     private static Operation End(StoreKey queue, bool last) =>
         Operation.Get(KeyRange.Prefix(queue), SortTarget.CreateRevision, last, limit: 1) with
         {
@@ -91,4 +158,6 @@ public sealed class QueueFloorTests(PostgreSqlServer server) : StoreConformance
         line.RemoveAt(place);
         Assert.Equal(1, (await store.CommitAsync(release)).Results[0].Count);
     }
+
+    private sealed record Entry(StoreKey Key, long Created, int Bytes);
 }
