@@ -9,6 +9,8 @@ namespace Paxtor.PostgreSql;
 /// <remarks>
 /// A floor stays true, since new entries get higher revisions, and a server that has lost durable commits ends all
 /// leases, and with them all entries. So it does not matter which nodes and routines have used the queue since.
+/// <para>Only a release raises a floor, and never past a live entry. A read of the shared entries, or of the others,
+/// passes over both kinds. So the check that one kind is absent uses no floor: it must stay cheap among many.</para>
 /// </remarks>
 internal sealed class QueueFloors
 {

@@ -102,7 +102,8 @@ public sealed class OpenTransactionTests(PostgreSqlServer server) : IClassFixtur
         }
 
         // A server process publishes its counts when it exits.
-        string isCounted = $"SELECT n_tup_del >= {Pairs} FROM pg_stat_user_tables {OfKeys}";
+        int deleted = use == Use.TwoKeys ? 2 * Pairs : Pairs;
+        string isCounted = $"SELECT n_tup_del >= {deleted} FROM pg_stat_user_tables {OfKeys}";
         await Wait.UntilAsync(async () => await server.ExecuteAsync(database, isCounted) is true);
     }
 }
