@@ -203,7 +203,13 @@ public sealed class CertificateTests : IDisposable
         string file = folder["revoked"];
         await File.WriteAllBytesAsync(file, []);
         Assert.Throws<TransportException>(() => RevocationList.FromFile(file));
-        Revoke(file, authority, [RandomNumberGenerator.GetBytes(8)]);
+        Revoke(
+            file,
+            authority,
+            [
+                [1, 2, 3],
+            ]
+        );
         X509Certificate2 own = Certificate(authority, n => n.AddEmailAddress("b@x"));
         await using var b = new TestNode("b@x", security: Trust(own, authority, file));
         await using var c = new TestNode("c@x", security: Issue(authority, n => n.AddEmailAddress("c@x")));
