@@ -298,10 +298,12 @@ public sealed class Wine() : Platform("win-x64")
         // A client that finds no server starts its own. Signal 0 only asks whether there is one.
         // The overrides decline the download of Mono and Gecko.
         const string Boot =
-            "exec >/dev/null 2>&1; until wineserver -k0; do :; done; "
+            "exec >\"$0\" 2>&1; export WINEDEBUG=-all,err+all; until wineserver -k0; do :; done; "
             + "WINEDLLOVERRIDES='mscoree=;mshtml=' wineboot -i && wine winecfg -v win10";
-        await using ChildProcess boot = ChildProcess.Start("sh", ["-c", Boot], SetVariables);
-        Assert.Equal(0, await boot.ExitAsync());
+        string log = Folder["boot.log"];
+        await using ChildProcess boot = ChildProcess.Start("sh", ["-c", Boot, log], SetVariables);
+        int code = await boot.ExitAsync();
+        Assert.True(code == 0, $"Wine's start exited with {code}: {await File.ReadAllTextAsync(log)}");
     }
 
     private async Task StopServerAsync()
