@@ -76,24 +76,27 @@ internal sealed class Batch
     {
         for (int i = 0; i < Count; i++)
         {
-            Floors.Add(
-                (StepKind)Kinds[i] switch
-                {
-                    StepKind.IsEmpty or StepKind.GetNewest => known.OfRange(Keys[i]!, Stops[i]!),
-                    StepKind.GetOldest or StepKind.GetRange or StepKind.Count => UseQueueAround(i, known),
-                    StepKind.DeleteKey when Modes[i] == (int)KeyGroups.Locks => known.OfEntry(Keys[i]!),
-                    StepKind.EnterAll or StepKind.LeaveAll => known.OfEntry(Keys[i]!),
-                    _ => 0,
-                }
-            );
+            switch ((StepKind)Kinds[i])
+            {
+                case StepKind.IsEmpty or StepKind.GetNewest:
+                    Floors.Add(known.OfRange(Keys[i]!, Stops[i]!));
+                    break;
+                case StepKind.DeleteKey when Modes[i] == (int)KeyGroups.Locks:
+                case StepKind.EnterAll or StepKind.LeaveAll:
+                    Floors.Add(known.OfEntry(Keys[i]!));
+                    break;
+                case StepKind.GetOldest or StepKind.GetRange or StepKind.Count:
+                    // The range may be only a part of the queue, so the step's unused value names the queue. A routine
+                    // that takes the range itself for the queue would miss entries; it ignores a negative floor.
+                    (byte[]? queue, long floor) = known.Around(Keys[i]!, Stops[i]!);
+                    Values[i] = queue;
+                    Floors.Add(-floor);
+                    break;
+                default:
+                    Floors.Add(0);
+                    break;
+            }
         }
-    }
-
-    /// <summary>Names the queue that contains a step's range, and returns its floor negated; or 0.</summary>
-    private long UseQueueAround(int step, QueueFloors known)
-    {
-        (Values[step], long floor) = known.Around(Keys[step]!, Stops[step]!);
-        return -floor;
     }
 
     /// <summary>Adds a step, and returns its index.</summary>
