@@ -22,7 +22,8 @@ internal static partial class LocalTour
         await using (WorkerPool pool = await StartAsync(workers: 2))
         {
             await RemoteTour.UseAsync(pool, pool.Report.Started);
-            JobOptions there = new() { Node = pool.Report.Started[0] };
+            // A worker that is slow to crash may still send the runtime's report to the error output of its jobs.
+            JobOptions there = new() { Node = pool.Report.Started[0], Error = TextWriter.Null };
             Expect($"{Awkward}|{Awkward}|a b", await pool.RunAsync(() => Surroundings()));
             if (!OperatingSystem.IsMacOS())
                 await CheckProgramsAsync(pool, listener, port);
