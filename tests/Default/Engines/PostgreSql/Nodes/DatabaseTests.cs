@@ -9,7 +9,9 @@ namespace Paxtor.PostgreSql.Tests.Nodes;
 [Trait("Run", "Full")]
 public sealed class DatabaseTests(PostgreSqlServer server) : IClassFixture<PostgreSqlServer>
 {
+    /// <summary>Runs alone: the nodes' first commits take turns, and one that waits for a second is reported.</summary>
     [Theory]
+    [Trait("Run", "Alone")]
     [InlineData("read committed")]
     [InlineData("serializable")]
     public async Task ManyNodesAtOnce_SetTheSchemaUp_WithoutAWarning(string isolation)
