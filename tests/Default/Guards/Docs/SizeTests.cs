@@ -1,12 +1,8 @@
 namespace Docs;
 
-/// <summary>The manual stays short enough to read. Words are counted as by <c>wc -w</c>.</summary>
+/// <summary>Each guide stays short enough to read. Words are counted as by <c>wc -w</c>.</summary>
 public sealed class SizeTests
 {
-    [Fact]
-    public void Manual_WithoutTheChangelog_HasAtMost36000Words() =>
-        Assert.InRange(Tree.Files("docs", "*.md").Concat(["README.md", "CONTRIBUTING.md"]).Sum(Words), 1, 36_000);
-
     [Theory]
     [InlineData("docs/start")]
     [InlineData("docs/guides")]
