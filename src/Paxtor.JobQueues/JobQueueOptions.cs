@@ -62,10 +62,10 @@ public sealed class JobQueueOptions
 
     /// <summary>Returns a validated copy that has a <see cref="MaxBacklogBytes"/>.</summary>
     /// <exception cref="PaxtorConfigurationException">An option is out of range.</exception>
-    internal JobQueueOptions Resolve(string queue, string? engine)
+    internal JobQueueOptions Resolve(string queue, long defaultBacklogBytes)
     {
         JobQueueOptions copy = (JobQueueOptions)MemberwiseClone();
-        copy.MaxBacklogBytes ??= engine == "PostgreSQL" ? 4L << 30 : 128L << 20;
+        copy.MaxBacklogBytes ??= defaultBacklogBytes;
         if (RunTimeout == Timeout.InfiniteTimeSpan)
             copy.RunTimeout = null;
 

@@ -11,7 +11,7 @@ internal abstract class JobQueue(PaxtorNode node, string name, JobQueueOptions o
 
     public NodeQueues Queues { get; } = NodeQueues.Of(node);
 
-    public JobQueueOptions Options { get; } = options.Resolve(name, node.Engine);
+    public JobQueueOptions Options { get; } = options.Resolve(name, node.DefaultBacklogBytes);
 }
 
 /// <summary>Serializes the arguments of a queue's jobs, and enqueues them.</summary>

@@ -11,7 +11,7 @@ namespace Paxtor.JobQueues;
 /// <summary>Takes requests for a node's queues from any thread to its loop.</summary>
 internal sealed class NodeQueues
 {
-    /// <summary>A node must have only one <see cref="QueueClient"/> for a queue, since that has one stamp.</summary>
+    /// <summary>A node must have only one <see cref="QueueClient"/> for a queue, to number its commits.</summary>
     private static readonly ConditionalWeakTable<PaxtorNode, NodeQueues> ByNode = [];
 
     private readonly Dictionary<string, QueueClient> clients = new(StringComparer.Ordinal);

@@ -73,8 +73,8 @@ internal sealed class QueueAdmin(NodeQueues queues) : IJobQueues
 
     private static async ValueTask<JobQueueInfo?> ReadInfoAsync(QueueStore queue)
     {
-        QueueSurvey survey = await QueueSurvey.ReadAsync(queue).ConfigureAwait(false);
-        return queue.Head.Revision == 0 ? null : survey.Info;
+        QueueSummary summary = await QueueSummary.ReadAsync(queue).ConfigureAwait(false);
+        return queue.Head.Revision == 0 ? null : summary.Info;
     }
 
     private static async ValueTask<(JobVersion[] Jobs, KeyRange? Remainder)> ReadPageAsync(

@@ -2,12 +2,12 @@ using Paxtor.Coordination;
 
 namespace Paxtor.JobQueues;
 
-/// <summary>A key's gate and the start of its line of blocked jobs.</summary>
-/// <param name="Gate">Null if the key has no admitted job.</param>
-/// <param name="Line">The first entries.</param>
-/// <param name="IsWholeLine">Whether there are no others.</param>
-/// <param name="Revision">The revision at which the line was read.</param>
-internal sealed record KeyState(KeyValue? Gate, KeyValue[] Line, bool IsWholeLine, long Revision);
+/// <summary>What the store has about the jobs of one key.</summary>
+/// <param name="Admitted">The number of its admitted jobs and its limit; null if it has no admitted job.</param>
+/// <param name="Blocked">The index entries of its first blocked jobs.</param>
+/// <param name="HasAllBlocked">Whether it has no other blocked jobs.</param>
+/// <param name="Revision">The revision at which the blocked jobs were read.</param>
+internal sealed record KeyState(KeyValue? Admitted, KeyValue[] Blocked, bool HasAllBlocked, long Revision);
 
 /// <summary>What one try at a commit has read. If its batch is too large, the smaller one reuses the reads.</summary>
 internal sealed class BatchReads(QueueStore queue)
@@ -36,16 +36,16 @@ internal sealed class BatchReads(QueueStore queue)
         List<Operation> gets = [];
         foreach ((string key, int entries) in missing)
         {
-            gets.Add(Operation.Get(queue.Keys.Gate(key)));
-            gets.Add(QueueStore.First(KeyRange.Prefix(queue.Keys.Line(key)), entries));
+            gets.Add(Operation.Get(queue.Keys.Admitted(key)));
+            gets.Add(QueueStore.First(KeyRange.Prefix(queue.Keys.BlockedOf(key)), entries));
         }
 
         var found = await queue.ReadEachAsync(gets).ConfigureAwait(false);
         for (int i = 0; i < missing.Length; i++)
         {
-            KeyValue? gate = found[2 * i].Items.FirstOrDefault();
-            (KeyValue[] line, long revision) = found[(2 * i) + 1];
-            Keys[missing[i].Key] = new KeyState(gate, line, line.Length < missing[i].Entries, revision);
+            KeyValue? admitted = found[2 * i].Items.FirstOrDefault();
+            (KeyValue[] blocked, long revision) = found[(2 * i) + 1];
+            Keys[missing[i].Key] = new KeyState(admitted, blocked, blocked.Length < missing[i].Entries, revision);
         }
     }
 

@@ -37,7 +37,10 @@ internal sealed class JobChange(string id, Func<StoredJob?, Moment, StoredJob?> 
     public Session? Session { get; init; }
 
     /// <summary>The size from which the queue counts as full.</summary>
-    public long? BacklogLimit { get; set; }
+    public long? BacklogLimit { get; init; }
+
+    /// <summary>Whether the store has refused it. The queue then counts as full, whatever its size.</summary>
+    public bool FindsStoreFull { get; set; }
 
     /// <summary>Whether a full queue refuses it, if it adds to the backlog.</summary>
     public bool Enqueues { get; init; }

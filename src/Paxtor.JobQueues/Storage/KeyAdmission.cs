@@ -4,77 +4,82 @@ namespace Paxtor.JobQueues;
 
 /// <summary>Enforces the limit of one key in a commit that changes some of its jobs.</summary>
 /// <remarks>
-/// <para>The key's gate counts its admitted jobs. The others are blocked in the key's line, outside the ready index,
-/// so they cost other keys nothing. At its limit, a gate is only compared, so writers do not conflict.</para>
-/// <para>Nodes that only enqueue do not know the limit. They use the one in the gate, or 1, and the worker that claims
-/// the first job corrects it. To bound a commit, each changed job admits at most one more, whose claim admits the next.
+/// <para>A due job with a key is either <i>admitted</i>, and counts against the limit, or <i>blocked</i>. Blocked jobs
+/// are outside the ready index, so they cost other keys nothing. The store has the number of admitted jobs. At the
+/// limit, an enqueue only compares that number, so enqueues do not conflict with each other.</para>
+/// <para>Nodes that only enqueue do not know the limit. They use the stored one, or 1, and the worker that claims the
+/// first job corrects it. To bound a commit, each changed job admits at most one more, whose claim admits the next.
 /// </para>
 /// </remarks>
-internal sealed class KeyAdmission(string key)
+internal sealed class KeyAdmission(QueueStore queue, BatchReads reads, QueueEdit edit, string key)
 {
-    /// <summary>The most jobs of a line that are skipped. It bounds the size of a read.</summary>
+    /// <summary>Bounds the size of a read; see <see cref="JobsToSkip"/>.</summary>
     private const int MaxSkipped = 96;
 
-    /// <summary>The jobs that this commit blocks.</summary>
-    private readonly List<StoredJob> arrivals = [];
+    /// <summary>The jobs that this commit blocks, unless they are admitted at once.</summary>
+    private readonly List<StoredJob> newlyBlocked = [];
     private int changedJobs;
     private int admitted;
     private int limit;
-    private int skipped;
-    private KeyState state = null!;
 
-    /// <summary>The entries of the line that this commit has not removed.</summary>
-    private KeyValue[] waiting = [];
+    /// <summary>The entries of the stored blocked jobs that this commit admits.</summary>
+    private KeyValue[] chosen = [];
+
+    /// <summary>Whether stored blocked jobs are left after those.</summary>
+    private bool othersStayBlocked;
 
     private string Key => key;
 
-    private int Room => Math.Min(changedJobs, limit - admitted);
+    private KeyState Stored => reads.Keys[key];
 
-    private IEnumerable<KeyValue> Next => waiting.Take(skipped + Room).TakeLast(Room);
+    /// <summary>
+    /// A node far from the store would lose each race for the first blocked jobs of a busy key, and so commit nothing.
+    /// Above a limit of one no order is promised, so after repeated conflicts it admits later jobs instead.
+    /// </summary>
+    private int JobsToSkip => queue.LimitPerKey > 1 ? Math.Clamp(16 * (reads.Retries - 1), 0, MaxSkipped) : 0;
+
+    /// <summary>Two for each changed job, since the changed jobs may themselves be the first blocked ones.</summary>
+    private int BlockedToRead => JobsToSkip + (2 * changedJobs);
 
     /// <summary>Adds the admissions for all keys of the changed jobs to an edit.</summary>
     public static async ValueTask RunAsync(QueueStore queue, BatchReads reads, QueueEdit edit, long tokenBase)
     {
-        KeyAdmission[] all = Collect(edit);
+        KeyAdmission[] all = ForChangedJobs(queue, reads, edit);
         if (all.Length == 0)
             return;
 
-        // A node far from the store would lose each race for the start of a busy line, and so commit nothing at all.
-        // Above a limit of one no order is promised, so after repeated conflicts it admits jobs from further back.
-        int toSkip = queue.LimitPerKey > 1 ? Math.Clamp(16 * (reads.Retries - 1), 0, MaxSkipped) : 0;
+        await reads.LoadKeysAsync(all.Select(static one => (one.Key, one.BlockedToRead))).ConfigureAwait(false);
+        foreach (KeyAdmission one in all)
+            one.Choose();
 
-        // Twice as many, since the changed jobs may themselves be the first in the line.
-        await reads.LoadKeysAsync(all.Select(one => (one.Key, toSkip + (2 * one.changedJobs)))).ConfigureAwait(false);
+        IEnumerable<string> chosenIds = all.SelectMany(static one => one.chosen).Select(QueueKeys.IdOf);
+        await reads.LoadJobsAsync(chosenIds).ConfigureAwait(false);
         foreach (KeyAdmission one in all)
         {
-            one.skipped = toSkip;
-            one.Open(queue.Keys, reads.Keys[one.Key], edit, queue.LimitPerKey);
-        }
-
-        await reads.LoadJobsAsync(all.SelectMany(static one => one.Next).Select(QueueKeys.IdOf)).ConfigureAwait(false);
-        foreach (KeyAdmission one in all)
-        {
-            one.Admit(queue, reads, edit, tokenBase);
-            one.WriteGate(queue.Keys, edit);
+            one.AdmitChosen();
+            one.PlaceNewlyBlocked(tokenBase);
+            one.RequireNoneLeftBehind();
+            one.WriteAdmittedCount();
         }
     }
 
-    private static KeyAdmission[] Collect(QueueEdit edit)
+    private static KeyAdmission[] ForChangedJobs(QueueStore queue, BatchReads reads, QueueEdit edit)
     {
         OrderedDictionary<string, KeyAdmission> byKey = new(StringComparer.Ordinal);
         foreach ((StoredJob? before, StoredJob? after) in edit.Changes)
         {
-            KeyAdmission? left = Of(before);
-            KeyAdmission? entered = Of(after);
-            left?.changedJobs += 1;
-            if (entered != left)
-                entered?.changedJobs += 1;
+            // They differ if a job is replaced by one with another key.
+            KeyAdmission? oldKey = Of(before);
+            KeyAdmission? newKey = Of(after);
+            oldKey?.changedJobs += 1;
+            if (newKey != oldKey)
+                newKey?.changedJobs += 1;
             if (before?.IsAdmitted == true)
-                left!.admitted--;
+                oldKey!.admitted--;
             if (after?.IsAdmitted == true)
-                entered!.admitted++;
+                newKey!.admitted++;
             if (after?.Stage == JobStage.Blocked && after.Place == 0)
-                entered!.arrivals.Add(after);
+                newKey!.newlyBlocked.Add(after);
         }
 
         return [.. byKey.Values];
@@ -83,86 +88,100 @@ internal sealed class KeyAdmission(string key)
         {
             if (job is null || (!job.IsAdmitted && job.Stage != JobStage.Blocked))
                 return null;
-            byKey.TryAdd(job.Key, new KeyAdmission(job.Key));
+            byKey.TryAdd(job.Key, new KeyAdmission(queue, reads, edit, job.Key));
             return byKey[job.Key];
         }
     }
 
-    private static bool IsInLine(QueueKeys keys, StoredJob? job, KeyValue entry) =>
-        job is not null && keys.EntriesOf(job).Contains(entry.Key);
-
-    private void Open(QueueKeys keys, KeyState read, QueueEdit edit, int? ownLimit)
+    /// <summary>Chooses as many of the stored blocked jobs as the limit has room for.</summary>
+    private void Choose()
     {
-        state = read;
-        KeyGateProto gate = read.Gate is null ? new KeyGateProto(0, 1) : KeyGateProto.Read(read.Gate.Value.Span);
-        admitted += gate.Admitted;
-        limit = ownLimit ?? gate.Limit;
-        waiting = Array.FindAll(read.Line, entry =>
-        {
-            string id = QueueKeys.IdOf(entry);
-            return !edit.IsChanged(id) || IsInLine(keys, edit.Find(id), entry);
-        });
+        AdmittedCountProto count = Stored.Admitted is null
+            ? new AdmittedCountProto(admitted: 0, limit: 1)
+            : AdmittedCountProto.Read(Stored.Admitted.Value.Span);
+        admitted += count.Admitted;
+        limit = queue.LimitPerKey ?? count.Limit;
+
+        KeyValue[] blocked = Array.FindAll(Stored.Blocked, entry =>
+            !edit.IsChanged(QueueKeys.IdOf(entry)) || MatchesItsJob(entry)
+        );
+        int room = Math.Min(changedJobs, limit - admitted);
+        chosen = [.. blocked.Take(JobsToSkip + room).TakeLast(room)];
+        othersStayBlocked = !Stored.HasAllBlocked || chosen.Length < blocked.Length;
     }
 
-    private void Admit(QueueStore queue, BatchReads reads, QueueEdit edit, long tokenBase)
+    private void AdmitChosen()
     {
-        KeyValue[] next = [.. Next];
-        foreach (KeyValue entry in next)
+        foreach (KeyValue entry in chosen)
         {
             string id = QueueKeys.IdOf(entry);
-            StoredJob? job = edit.Find(id);
-            if (IsInLine(queue.Keys, job, entry))
+            if (MatchesItsJob(entry))
             {
-                MakeReady(job!);
+                Admit(edit.Find(id)!);
                 continue;
             }
 
-            // The line or the record is outdated, and its condition makes the writer read again.
+            // The entry or the record is outdated, and its condition makes the writer read again.
             edit.Conditions.Add(Compare.ModIs(entry.Key, entry.ModRevision));
             edit.Conditions.Add(Compare.ModIs(queue.Keys.Job(id), reads.Jobs[id].Revision));
         }
+    }
 
-        bool isLineEmpty = state.IsWholeLine && next.Length == waiting.Length;
-        foreach (StoredJob arrival in arrivals.OrderBy(static job => job.Order))
+    private void PlaceNewlyBlocked(long tokenBase)
+    {
+        // The key was read after these jobs were sent, so each job that was acknowledged before has a lower place.
+        long place = tokenBase + Stored.Revision;
+        foreach (StoredJob job in newlyBlocked.OrderBy(static job => job.Order))
         {
-            // The line was read after this job was sent, so each job that was acknowledged before has a lower place.
-            StoredJob placed = arrival with { Place = tokenBase + state.Revision };
-            if (isLineEmpty && admitted < limit)
-                MakeReady(placed);
+            if (!othersStayBlocked && admitted < limit)
+                Admit(job with { Place = place });
             else
-                edit.Set(placed.Id, placed);
-        }
-
-        // Counter-example without it: the last job of a key completes while another node blocks a new one behind it.
-        // Neither commit writes what the other compares, and nothing would ever admit the new job.
-        if (isLineEmpty && admitted < limit)
-        {
-            KeyRange line = KeyRange.Prefix(queue.Keys.Line(key));
-            Compare noneIsNew = Compare.Of(
-                line,
-                CompareTarget.CreateRevision,
-                CompareOperator.Less,
-                state.Revision + 1
-            );
-            edit.Conditions.Add(state.Line.Length == 0 ? Compare.NoneIn(line) : noneIsNew);
-        }
-
-        // At the end of the ready index, so that keys take turns.
-        void MakeReady(StoredJob job)
-        {
-            admitted++;
-            edit.Set(job.Id, job with { Stage = JobStage.Ready, At = queue.Now, IsAdmitted = true });
+                edit.Set(job.Id, job with { Place = place });
         }
     }
 
-    private void WriteGate(QueueKeys keys, QueueEdit edit)
+    /// <summary>If the key stays below its limit, requires that no job has been blocked since the read.</summary>
+    /// <remarks>
+    /// Counter-example without it: the last job of a key completes while another node blocks a new one behind it.
+    /// Neither commit writes what the other compares, and nothing would ever admit the new job.
+    /// </remarks>
+    private void RequireNoneLeftBehind()
     {
-        StoreKey gate = keys.Gate(key);
-        byte[] value = new KeyGateProto(admitted, limit).ToArray();
-        edit.Conditions.Add(Compare.ModIs(gate, state.Gate?.ModRevision ?? 0));
+        if (othersStayBlocked || admitted >= limit)
+            return;
+        KeyRange blocked = KeyRange.Prefix(queue.Keys.BlockedOf(key));
+        if (Stored.Blocked.Length == 0)
+        {
+            edit.Conditions.Add(Compare.NoneIn(blocked));
+            return;
+        }
+
+        long firstUnread = Stored.Revision + 1;
+        edit.Conditions.Add(Compare.Of(blocked, CompareTarget.CreateRevision, CompareOperator.Less, firstUnread));
+    }
+
+    private void WriteAdmittedCount()
+    {
+        StoreKey count = queue.Keys.Admitted(key);
+        byte[] value = new AdmittedCountProto(admitted, limit).ToArray();
+        edit.Conditions.Add(Compare.ModIs(count, Stored.Admitted?.ModRevision ?? 0));
         if (admitted <= 0)
-            edit.Operations.Add(Operation.Delete(gate));
-        else if (state.Gate?.Value.Span.SequenceEqual(value) != true)
-            edit.Operations.Add(Operation.Put(gate, value));
+            edit.Operations.Add(Operation.Delete(count));
+        else if (Stored.Admitted?.Value.Span.SequenceEqual(value) != true)
+            edit.Operations.Add(Operation.Put(count, value));
+    }
+
+    /// <summary>Puts the job at the end of the ready index, so that keys take turns.</summary>
+    private void Admit(StoredJob job)
+    {
+        admitted++;
+        edit.Set(job.Id, job with { Stage = JobStage.Ready, At = queue.Now, IsAdmitted = true });
+    }
+
+    /// <summary>Whether a job, with the changes so far, is still blocked at the place of an index entry.</summary>
+    private bool MatchesItsJob(KeyValue entry)
+    {
+        StoredJob? job = edit.Find(QueueKeys.IdOf(entry));
+        return job is not null && queue.Keys.EntriesOf(job).Contains(entry.Key);
     }
 }

@@ -10,7 +10,7 @@ internal sealed class QueueBatch(QueueStore queue, Session session, BatchReads r
     private readonly ChangeResult[] results = new ChangeResult[changes.Length];
     private readonly HashSet<StoreKey> receipts = [];
     private QueueSignal signal = QueueSignal.None;
-    private (StoreKey Key, QueueCounts Counts) stripe;
+    private (StoreKey Key, QueueCounts Counts) counter;
     private bool readsHead;
 
     public int Count => changes.Length;
@@ -30,7 +30,7 @@ internal sealed class QueueBatch(QueueStore queue, Session session, BatchReads r
         Moment moment = new(queue.Now, order, head.IsPaused, IsFull: false);
         for (int i = 0; i < changes.Length; i++)
         {
-            bool isFull = head.Total.Size + edit.Growth.Size >= changes[i].BacklogLimit;
+            bool isFull = changes[i].FindsStoreFull || head.Total.Size + edit.Growth.Size >= changes[i].BacklogLimit;
             results[i] = Apply(changes[i], moment with { Order = order + i, IsFull = isFull });
         }
 
@@ -53,20 +53,20 @@ internal sealed class QueueBatch(QueueStore queue, Session session, BatchReads r
         readsHead = headRevision == 0 || edit.Growth.Size > 0;
     }
 
-    /// <param name="stripeKey">The stripe of the counts to update.</param>
-    /// <param name="stamp">The put by which the writer can recognize this commit.</param>
-    public Transaction ToTransaction(StoreKey stripeKey, Operation stamp)
+    /// <param name="counterKey">The counter to which it adds its changes of the queue's counts.</param>
+    /// <param name="commitNumber">The put by which the writer can recognize this commit.</param>
+    public Transaction ToTransaction(StoreKey counterKey, Operation commitNumber)
     {
-        (QueueCounts counts, long revision) = queue.Head.GetStripe(stripeKey);
-        stripe = (stripeKey, counts + edit.Growth);
-        List<Operation> operations = [.. edit.Operations, Operation.Put(stripeKey, stripe.Counts.Encode()), stamp];
-        // Under the lease, because a backup needs two equal readings of the watched keys that have none.
+        (QueueCounts counts, long revision) = queue.Head.GetCounter(counterKey);
+        counter = (counterKey, counts + edit.Growth);
+        List<Operation> operations = [.. edit.Operations, Operation.Put(counterKey, counter.Counts.Encode()), commitNumber];
+        // The lease tells this node's watch that the signal is its own, and keeps the key out of backups.
         if (signal != QueueSignal.None)
             operations.Add(Operation.Put(queue.Keys.Signal, signal.Encode(), session.Lease));
         if (readsHead)
             operations.AddRange(QueueHead.Reads(queue.Keys));
         return new Transaction(
-            [session.Fence.Compare, Compare.ModIs(stripeKey, revision), .. edit.Conditions],
+            [session.Fence.Compare, Compare.ModIs(counterKey, revision), .. edit.Conditions],
             [.. operations],
             [.. session.ReadKey, .. QueueHead.Reads(queue.Keys)]
         );
@@ -80,7 +80,7 @@ internal sealed class QueueBatch(QueueStore queue, Session session, BatchReads r
         if (readsHead && response is not null)
             queue.Head.Update(response);
         else if (Writes)
-            queue.Head.SetStripe(stripe.Key, stripe.Counts, revision);
+            queue.Head.SetCounter(counter.Key, counter.Counts, revision);
 
         for (int i = 0; i < changes.Length; i++)
         {

@@ -5,7 +5,7 @@ namespace Paxtor.JobQueues;
 /// <summary>A queue's record and counts, as this node has last seen them. Commits compare what they rely on.</summary>
 internal sealed class QueueHead
 {
-    private readonly Dictionary<StoreKey, (QueueCounts Counts, long Revision)> stripes = [];
+    private readonly Dictionary<StoreKey, (QueueCounts Counts, long Revision)> counters = [];
 
     /// <summary>The mod revision of the queue's record; 0 if it has none.</summary>
     public long Revision { get; private set; }
@@ -27,19 +27,19 @@ internal sealed class QueueHead
         Revision = queue?.ModRevision ?? 0;
         bool wasPaused = IsPaused;
         IsPaused = queue is not null && QueueProto.Read(queue.Value.Span).IsPaused;
-        stripes.Clear();
+        counters.Clear();
         Total = default;
-        foreach (KeyValue stripe in read.Results[^1].Items)
-            SetStripe(stripe.Key, QueueCounts.Decode(stripe.Value.Span), stripe.ModRevision);
+        foreach (KeyValue counter in read.Results[^1].Items)
+            SetCounter(counter.Key, QueueCounts.Decode(counter.Value.Span), counter.ModRevision);
         if (IsPaused && !wasPaused)
             OnPaused?.Invoke();
     }
 
-    public (QueueCounts Counts, long Revision) GetStripe(StoreKey key) => stripes.GetValueOrDefault(key);
+    public (QueueCounts Counts, long Revision) GetCounter(StoreKey key) => counters.GetValueOrDefault(key);
 
-    public void SetStripe(StoreKey key, QueueCounts counts, long revision)
+    public void SetCounter(StoreKey key, QueueCounts counts, long revision)
     {
-        Total += counts - GetStripe(key).Counts;
-        stripes[key] = (counts, revision);
+        Total += counts - GetCounter(key).Counts;
+        counters[key] = (counts, revision);
     }
 }

@@ -4,6 +4,7 @@ using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Wire;
 using Paxtor.Node;
+using Paxtor.Store;
 
 namespace Paxtor.JobQueues;
 
@@ -13,6 +14,7 @@ internal sealed class QueueStore(string name, NodeServices node, ILogger log)
     /// <summary>So many records of the largest size fit a response, even if each has a successor.</summary>
     private const int MaxJobsPerRead = 28;
 
+    private readonly ForeignRecordLog foreignRecords = new(node.Store.Loop, log);
     private long quietUntil = long.MinValue;
 
     public QueueKeys Keys { get; } = new(name);
@@ -21,7 +23,7 @@ internal sealed class QueueStore(string name, NodeServices node, ILogger log)
 
     public ILogger Log => log;
 
-    public ICoordinationStore Store => node.LockService.Store;
+    public ICoordinationStore Store => node.Store;
 
     public EventLoop Loop => Store.Loop;
 
@@ -91,7 +93,7 @@ internal sealed class QueueStore(string name, NodeServices node, ILogger log)
         }
         catch (WireFormatException e)
         {
-            node.LockService.ForeignRecords.PassedOver(record.Key, e.Message);
+            foreignRecords.PassedOver(record.Key, e.Message);
             return new JobVersion(null, record.ModRevision);
         }
     }

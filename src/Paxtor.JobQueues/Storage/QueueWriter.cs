@@ -7,35 +7,41 @@ namespace Paxtor.JobQueues;
 
 /// <summary>Commits changes to jobs in order, each at most once, and as many at a time as fit. On the loop.</summary>
 /// <remarks>
-/// <para>It is optimistic: if another writer has changed what a batch has read, the batch is computed again. After an
-/// unknown outcome, the session's fence stops late copies, and the writer's stamp says whether one committed.</para>
+/// <para>It is optimistic: if another writer has changed what a batch has read, the batch is computed again.</para>
+/// <para>Each commit stores its number in a key of this writer. After an unknown outcome, the session's fence stops
+/// late copies of the request, and the stored number then says whether it was committed.</para>
 /// <para>A node's workers and its callers have a writer each, so completions never wait behind enqueues.</para>
 /// </remarks>
 /// <param name="queue">The queue.</param>
-/// <param name="stamps">The prefix of its stamp's key.</param>
-internal sealed class QueueWriter(QueueStore queue, StoreKey stamps)
+/// <param name="keyPrefix">With the session's lease, the key that holds the number of the last commit.</param>
+internal sealed class QueueWriter(QueueStore queue, StoreKey keyPrefix)
 {
-    private const int Stripes = 64;
+    /// <summary>The number of keys over which writers spread the queue's counts, to avoid conflicts.</summary>
+    private const int Counters = 64;
 
     /// <summary>The most operations that a transaction has apart from those of its changes.</summary>
     private const int FixedOperations = 6;
 
-    /// <summary>The longest time that a batch waits for the <see cref="expected"/> changes.</summary>
-    private static readonly TimeSpan GatherTime = TimeSpan.FromMilliseconds(2);
+    /// <summary>The longest time that a batch waits to reach the <see cref="expectedBatchSize"/>.</summary>
+    private static readonly TimeSpan MaxBatchWait = TimeSpan.FromMilliseconds(2);
 
     private readonly Queue<JobChange> pending = [];
     private readonly LoopAutoResetEvent pause = new(queue.Loop);
-    private readonly LoopAutoResetEvent gathered = new(queue.Loop);
-    private StoreKey stripe = RandomStripe(queue);
-    private long order;
+    private readonly LoopAutoResetEvent batchFilled = new(queue.Loop);
     private bool isWriting;
+
+    /// <summary>The counter to which this writer adds, until another writer has used it too.</summary>
+    private StoreKey counter = RandomCounter(queue);
+
+    /// <summary>The next <see cref="StoredJob.Order"/>. It grows with each batch, so it also numbers commits.</summary>
+    private long order;
 
     /// <summary>
     /// The size of the next batch if each caller that the last one answered comes back at once, as busy ones do.
     /// Without waiting for them, the fastest would get a commit to itself, and the others would wait for two.
     /// </summary>
-    private int expected;
-    private bool isGathering;
+    private int expectedBatchSize;
+    private bool isWaitingForBatch;
 
     /// <summary>The most changes in the next batch. A retry takes no new ones, which could conflict in turn.</summary>
     private int batchLimit = int.MaxValue;
@@ -55,8 +61,8 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey stamps)
     {
         change.SubmittedAt = queue.Loop.Time.GetTimestamp();
         pending.Enqueue(change);
-        if (isGathering && pending.Count == expected)
-            gathered.Set();
+        if (isWaitingForBatch && pending.Count == expectedBatchSize)
+            batchFilled.Set();
         if (isWriting)
             return;
         isWriting = true;
@@ -64,8 +70,8 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey stamps)
         queue.Loop.Post(static writer => writer.Start(), this);
     }
 
-    private static StoreKey RandomStripe(QueueStore queue) =>
-        queue.Keys.Counts.Append(QueueKeys.Number(queue.Loop.Random.Next(Stripes)));
+    private static StoreKey RandomCounter(QueueStore queue) =>
+        queue.Keys.Counts.Append(QueueKeys.Number(queue.Loop.Random.Next(Counters)));
 
     private void Start() => LoopTasks.Run(queue.Loop, RunAsync());
 
@@ -74,7 +80,7 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey stamps)
         RetryBackoff backoff = new(queue.Loop.Random);
         while (pending.Count > 0)
         {
-            await GatherAsync().ConfigureAwait(false);
+            await WaitForBatchAsync().ConfigureAwait(false);
             JobChange[] changes = NextChanges();
             try
             {
@@ -95,9 +101,9 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey stamps)
                     e is PermissionDeniedException ? StoreErrors.ToPublic(e) : new LimitReachedException(e.Message)
                 );
             }
-            catch (InvalidStoreRequestException) when (changes[0].BacklogLimit > 0)
+            catch (InvalidStoreRequestException) when (changes[0].BacklogLimit is not null && !changes[0].FindsStoreFull)
             {
-                changes[0].BacklogLimit = 0; // A full store takes the end of an attempt only with a short error.
+                changes[0].FindsStoreFull = true; // A full store takes the end of an attempt only with a short error.
             }
 #pragma warning disable CA1031 // It is reported. If it left this method, it would end the node.
             catch (Exception e)
@@ -112,13 +118,13 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey stamps)
         isWriting = false;
     }
 
-    private async ValueTask GatherAsync()
+    private async ValueTask WaitForBatchAsync()
     {
-        isGathering = pending.Count < expected;
-        if (isGathering)
-            await gathered.WaitAsync(GatherTime).ConfigureAwait(false);
-        isGathering = false;
-        expected = 0;
+        isWaitingForBatch = pending.Count < expectedBatchSize;
+        if (isWaitingForBatch)
+            await batchFilled.WaitAsync(MaxBatchWait).ConfigureAwait(false);
+        isWaitingForBatch = false;
+        expectedBatchSize = 0;
     }
 
     /// <summary>Returns the first changes, up to one that is no longer wanted.</summary>
@@ -150,7 +156,7 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey stamps)
             return;
         }
 
-        long stripeRevision = queue.Head.GetStripe(stripe).Revision;
+        long counterRevision = queue.Head.GetCounter(counter).Revision;
         FencedResult sent = await session.Fence.CommitAsync(queue.Store, transaction).ConfigureAwait(false);
         switch (sent.Outcome)
         {
@@ -159,8 +165,8 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey stamps)
                 break;
             case FencedOutcome.Refused:
                 queue.Head.Update(sent.Result!);
-                if (queue.Head.GetStripe(stripe).Revision != stripeRevision)
-                    stripe = RandomStripe(queue);
+                if (queue.Head.GetCounter(counter).Revision != counterRevision)
+                    counter = RandomCounter(queue);
                 PrepareRetry(batch);
                 break;
             case FencedOutcome.Settled or FencedOutcome.SessionOver:
@@ -181,7 +187,7 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey stamps)
             QueueBatch batch = new(queue, session, reads, changes);
             await batch.PrepareAsync(order).ConfigureAwait(false);
             order += changes.Length;
-            Transaction transaction = batch.ToTransaction(stripe, Stamp(session));
+            Transaction transaction = batch.ToTransaction(counter, PutCommitNumber(session));
             int size = Math.Max(transaction.Compares.Length, transaction.Then.Length);
             if (size <= room || changes.Length == 1)
                 return (batch, transaction);
@@ -189,24 +195,25 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey stamps)
         }
     }
 
-    private Operation Stamp(Session session) =>
-        Operation.Put(stamps.Append(QueueKeys.Number(session.Lease.Value)), QueueKeys.Number(order), session.Lease);
+    private Operation PutCommitNumber(Session session) =>
+        Operation.Put(keyPrefix.Append(QueueKeys.Number(session.Lease.Value)), QueueKeys.Number(order), session.Lease);
 
     private async ValueTask FindOutcomeAsync(Session session, QueueBatch batch)
     {
-        Operation stamp = Stamp(session);
-        Transaction read = Transaction.Of(Operation.Get(stamp.Range), Operation.Get(session.Key));
+        Operation put = PutCommitNumber(session);
+        Transaction read = Transaction.Of(Operation.Get(put.Range), Operation.Get(session.Key));
         TransactionResult? found = await StoreRetry
             .CommitAsync(queue.Store, read, session, static s => s.IsValid)
             .ConfigureAwait(false);
         KeyValue? stored = found?.Results[0].First;
-        if (stored is not null && stored.Value.Span.SequenceEqual(stamp.Value.Span))
+        if (stored is not null && stored.Value.Span.SequenceEqual(put.Value.Span))
         {
             Complete(batch, stored.ModRevision, null);
         }
         else if (found?.Results[1].First is null || !session.IsValid)
         {
-            // The stamp ends with the session, and so proves nothing. A worker's changes may be dropped only with it.
+            // The number is deleted with the session, so its absence proves nothing. A worker's changes may be dropped
+            // only together with its session.
             queue.Node.Sessions.Lose(session);
             Fail(
                 batch.Count,
@@ -230,7 +237,7 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey stamps)
     {
         for (int i = 0; i < batch.Count; i++)
             Dequeue();
-        expected = Math.Min(pending.Count + batch.Count, MaxChanges);
+        expectedBatchSize = Math.Min(pending.Count + batch.Count, MaxChanges);
         batch.Complete(revision, response);
     }
 

@@ -178,11 +178,11 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers) : IWat
         // Before the workers' keys are read: a claim writes its worker's key, so one that is missing later has expired.
         KeyRange runningIndex = KeyRange.Prefix(queue.Keys.Index(JobStage.Running));
         (List<KeyValue> running, _) = await queue.Store.ScanAsync(runningIndex).ConfigureAwait(false);
-        QueueSurvey survey = await QueueSurvey.ReadAsync(queue).ConfigureAwait(false);
-        watch ??= queue.Store.Watch(new WatchRequest(KeyRange.Single(queue.Keys.Signal), survey.Revision + 1), this);
-        QueueTelemetry.Publish(queue, survey.Info);
+        QueueSummary summary = await QueueSummary.ReadAsync(queue).ConfigureAwait(false);
+        watch ??= queue.Store.Watch(new WatchRequest(KeyRange.Single(queue.Keys.Signal), summary.Revision + 1), this);
+        QueueTelemetry.Publish(queue, summary.Info);
 
-        int rank = Array.IndexOf(survey.Workers, session.Lease.Value);
+        int rank = Array.IndexOf(summary.Workers, session.Lease.Value);
         if (rank < 0)
         {
             await RegisterAsync(session).ConfigureAwait(false);
@@ -193,10 +193,10 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers) : IWat
         Registered = session;
         if (rank == 0 && queue.Head.Total.Completed > 0)
             expiringFrom ??= 0;
-        NoticeScheduled(survey.FirstScheduled);
-        workers.Scanner.Share = (rank, survey.Workers.Length);
-        workers.Scanner.Notice(survey.FirstReady);
-        RestartOrphans(session, running, survey.Workers);
+        NoticeScheduled(summary.FirstScheduled);
+        workers.Scanner.Assignment = new JobAssignment(rank, summary.Workers.Length);
+        workers.Scanner.Notice(summary.FirstReady);
+        RestartOrphans(session, running, summary.Workers);
         workers.Dispatch();
         await CancelStoppedAsync().ConfigureAwait(false);
     }
@@ -212,7 +212,7 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers) : IWat
             replaced.Left.UnsafeRegister(_ => InspectSoon(), null);
     }
 
-    /// <summary>Tells the other nodes to leave this one a share of the jobs, and creates the queue.</summary>
+    /// <summary>Tells the other nodes to assign jobs to this one too, and creates the queue.</summary>
     private async ValueTask RegisterAsync(Session session)
     {
         QueueKeys keys = queue.Keys;
@@ -224,7 +224,7 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers) : IWat
         ];
         if (queue.Head.Revision == 0)
             puts.Add(Operation.Put(keys.Queue, default));
-        // A late copy must overwrite neither the writer's stamp nor a pause.
+        // A late copy must overwrite neither the number of the writer's last commit nor a pause.
         Compare[] conditions = [Compare.CreateIs(own, 0), Compare.ModIs(keys.Queue, queue.Head.Revision)];
         await queue.Store.CommitAsync(new Transaction(conditions, [.. puts], [])).ConfigureAwait(false);
     }

@@ -80,7 +80,7 @@ internal sealed class QueueWorkers
         if (session is null || isStopping || queue.Head.IsPaused)
             return;
         // While this node's claims are on their way, so are those of the others, whose jobs then only seem ready.
-        while (free.Count > 0 && Scanner.TryTake(mayTakeOthers: !IsClaiming, out JobVersion ready))
+        while (free.Count > 0 && Scanner.TryTake(mayTakeFromOtherNodes: !IsClaiming, out JobVersion ready))
         {
             if (!held.TryGetValue(ready.Job!.Id, out JobVersion skipped))
                 Writer.Submit(PrepareClaim(session, ready.Job.Id, ready));
@@ -130,7 +130,7 @@ internal sealed class QueueWorkers
 
         // Nor does it wait for the end of a worker's last job, which has the same entry in the index.
         bool hasFreeWorker = free.Count > 0 && Writer.IsIdle;
-        bool isFair = Scanner.IsIdle && running.Count * Scanner.Share.Nodes <= queue.Head.Total.Running;
+        bool isFair = Scanner.IsIdle && running.Count * Scanner.Assignment.Nodes <= queue.Head.Total.Running;
         return hasFreeWorker && isFair ? PrepareClaim(session, id, null) : null;
     }
 

@@ -7,69 +7,65 @@ namespace Paxtor.JobQueues;
 /// <summary>Finds ready jobs for a node's workers, a little ahead of their need. On the loop.</summary>
 /// <remarks>
 /// <para>It reserves nothing, so a job never waits for a busy node while another is free, and correctness does not
-/// depend on it. To avoid racing for the same jobs and keys, nodes divide the ready index by a hash. A pass through
-/// the index offers this node's share, and then the others', unless new jobs have become ready meanwhile.</para>
-/// <para>The division changes with each period, and the nodes then start again from the oldest job. Otherwise the share
-/// of a slow node would fall behind.</para>
+/// depend on it.</para>
+/// <para>A scan of the ready index delivers the jobs that are <see cref="JobAssignment">assigned</see> to this node,
+/// and then those of other nodes. It starts again from its oldest job when this node may have new jobs of its own.
+/// </para>
 /// </remarks>
 /// <param name="queue">The queue.</param>
 /// <param name="workers">The number of this node's workers.</param>
 /// <param name="onFound">Called when <see cref="TryTake"/> may succeed again.</param>
 internal sealed class ReadyScanner(QueueStore queue, int workers, Action onFound)
 {
-    private const int PeriodMilliseconds = 500;
     private const int MaxPage = 512;
 
-    /// <summary>How long a new job is left to the node whose share it is, so that idle nodes do not all race.</summary>
-    private static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(50);
+    /// <summary>How long this node ignores a new job of another node, so that idle nodes do not all race.</summary>
+    private static readonly TimeSpan IgnoreTime = TimeSpan.FromMilliseconds(50);
+
+    private static readonly TimeSpan PauseAfterError = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The number of records to read at a time.</summary>
     private readonly int readAhead = Math.Min(workers, 64);
     private readonly LoopAutoResetEvent pause = new(queue.Loop);
-    private Pass pass = new(period: 0);
+    private ReadyScan scan = new(period: 0);
     private bool isReading;
 
     /// <summary>
-    /// The earliest time of a ready job that the current pass may miss. Passes start here, not at the start of the
-    /// index, where PostgreSQL would step over the rows of all jobs since its last vacuum.
+    /// The earliest time of a ready job that the current scan may miss; null if no further scan is needed. Scans start
+    /// here, not at the start of the index, where PostgreSQL would step over the rows of all jobs since its last vacuum.
     /// </summary>
-    private long? missedFrom;
+    private long? nextScanFrom;
 
-    /// <summary>The earliest time of the jobs that are left to others for the <see cref="HeadStart"/>.</summary>
-    private long? leftFrom;
-    private LoopTimer? headStartTimer;
+    /// <summary>The earliest time of the jobs that are being ignored for the <see cref="IgnoreTime"/>.</summary>
+    private long? ignoredFrom;
+    private LoopTimer? ignoreTimer;
 
-    /// <summary>This node's position among those with workers, and their number.</summary>
-    public (int Rank, int Nodes) Share { get; set; } = (0, 1);
+    public JobAssignment Assignment { get; set; } = new(Rank: 0, Nodes: 1);
 
     /// <summary>Whether it knows of no job that this node should take.</summary>
-    public bool IsIdle => IsPassOver && missedFrom is null;
+    public bool IsIdle => IsScanFinished && nextScanFrom is null;
 
-    private long Period => queue.Now / PeriodMilliseconds;
+    private long Period => queue.Now / JobAssignment.PeriodMilliseconds;
 
-    private int PageSize => Math.Min(4 * readAhead * Share.Nodes, MaxPage);
+    private int PageSize => Math.Min(4 * readAhead * Assignment.Nodes, MaxPage);
 
-    /// <summary>Whether only jobs of the other nodes' shares are left in this pass, if any.</summary>
-    private bool IsDry => pass.Jobs.Count == 0 && !pass.HasUnread && !isReading;
+    private bool MayHaveOwnJobs => scan.Jobs.Count > 0 || scan.HasMoreToRead || isReading;
 
-    private bool IsPassOver => IsDry && pass.OthersIds.Count == 0;
+    private bool IsScanFinished => !MayHaveOwnJobs && scan.OtherNodesIds.Count == 0;
 
     /// <summary>Records that there may be ready jobs from a time on.</summary>
     public void Notice(long? from)
     {
-        if (missedFrom is null || from < missedFrom)
-            missedFrom = from;
+        if (nextScanFrom is null || from < nextScanFrom)
+            nextScanFrom = from;
     }
 
     /// <summary>Records that one job has become ready.</summary>
     public void Notice(StoredJob job, long revision)
     {
-        if (!IsOwn(job.Key.Length > 0 ? job.Key : job.Id, Period))
+        if (!Assignment.IsOwn(job.Key.Length > 0 ? job.Key : job.Id, Period))
         {
-            headStartTimer ??= queue.Loop.CreateTimer(_ => EndHeadStart(), null);
-            if (leftFrom is null)
-                headStartTimer.Arm(HeadStart);
-            leftFrom = Math.Min(job.At, leftFrom ?? job.At);
+            IgnoreBriefly(job);
             return;
         }
 
@@ -79,29 +75,19 @@ internal sealed class ReadyScanner(QueueStore queue, int workers, Action onFound
             return;
         }
 
-        pass = new Pass(Period) { From = job.At };
-        pass.Jobs.Enqueue(new JobVersion(job, revision));
+        scan = new ReadyScan(Period) { From = job.At };
+        scan.Jobs.Enqueue(new JobVersion(job, revision));
     }
 
     /// <summary>Returns a job that was ready a moment ago.</summary>
-    public bool TryTake(bool mayTakeOthers, out JobVersion job)
+    public bool TryTake(bool mayTakeFromOtherNodes, out JobVersion job)
     {
-        // A pass that has offered nothing yet continues, or a store that is slower than a period would starve it.
-        bool mayHaveNewShare = pass.Period != Period || (IsDry && missedFrom is not null);
-        bool isOutdated = !IsPassOver && pass.HasOffered && mayHaveNewShare;
-        if (isOutdated)
-            Notice(pass.From);
-        if (missedFrom is not null && (isOutdated || IsPassOver))
-        {
-            pass = new Pass(Period) { Cursor = queue.Keys.Index(JobStage.Ready, missedFrom.Value) };
-            missedFrom = null;
-        }
-
-        if (IsDry && mayTakeOthers)
-            pass.TakeFromOthers(readAhead);
-        bool isFound = pass.Jobs.TryDequeue(out job);
-        pass.HasOffered |= isFound;
-        if (!isReading && pass.HasUnread && pass.Jobs.Count < readAhead)
+        StartScanIfNeeded();
+        if (!MayHaveOwnJobs && mayTakeFromOtherNodes)
+            scan.TakeFromOtherNodes(readAhead);
+        bool isFound = scan.Jobs.TryDequeue(out job);
+        scan.HasDelivered |= isFound;
+        if (!isReading && scan.HasMoreToRead && scan.Jobs.Count < readAhead)
         {
             isReading = true;
             queue.Loop.Post(static scanner => scanner.StartRead(), this);
@@ -110,36 +96,60 @@ internal sealed class ReadyScanner(QueueStore queue, int workers, Action onFound
         return isFound;
     }
 
-    /// <summary>Drops the lowest bits of the hash, which are its weakest.</summary>
-    private bool IsOwn(string keyOrId, long period) =>
-        (long)(Fnv1a.Hash(QueueKeys.Number(period), keyOrId) >> 8) % Share.Nodes == Share.Rank;
-
-    private void EndHeadStart()
+    private void StartScanIfNeeded()
     {
-        Notice(leftFrom);
-        leftFrom = null;
+        if (!IsScanFinished)
+        {
+            bool isReassigned = scan.Period != Period;
+            bool mayMissOwnJobs = !MayHaveOwnJobs && nextScanFrom is not null;
+
+            // A scan that has delivered nothing yet continues, or a store that is slower than a period would starve it.
+            bool restarts = scan.HasDelivered && (isReassigned || mayMissOwnJobs);
+            if (!restarts)
+                return;
+            Notice(scan.From);
+        }
+
+        if (nextScanFrom is null)
+            return;
+        scan = new ReadyScan(Period) { NextPage = queue.Keys.Index(JobStage.Ready, nextScanFrom.Value) };
+        nextScanFrom = null;
+    }
+
+    private void IgnoreBriefly(StoredJob job)
+    {
+        ignoreTimer ??= queue.Loop.CreateTimer(_ => StopIgnoring(), null);
+        if (ignoredFrom is null)
+            ignoreTimer.Arm(IgnoreTime);
+        ignoredFrom = Math.Min(job.At, ignoredFrom ?? job.At);
+    }
+
+    private void StopIgnoring()
+    {
+        Notice(ignoredFrom);
+        ignoredFrom = null;
         onFound();
     }
 
-    private void StartRead() => LoopTasks.Run(queue.Loop, ReadAsync(pass));
+    private void StartRead() => LoopTasks.Run(queue.Loop, ReadAsync(scan));
 
-    private async ValueTask ReadAsync(Pass current)
+    private async ValueTask ReadAsync(ReadyScan current)
     {
         try
         {
             // Both requests are sent before either is awaited.
-            string[] ids = [.. current.Ids.Take(readAhead)];
+            string[] ids = [.. current.IdsToRead.Take(readAhead)];
             ValueTask<TransactionResult>? page = null;
             int pageSize = PageSize;
-            if (current.Cursor is not null && current.Ids.Count < 2 * readAhead)
+            if (current.NextPage is not null && current.IdsToRead.Count < 2 * readAhead)
             {
                 StoreKey end = KeyRange.Prefix(queue.Keys.Index(JobStage.Ready)).End;
-                page = queue.ReadAsync(QueueStore.First(KeyRange.Between(current.Cursor.Value, end), pageSize));
+                page = queue.ReadAsync(QueueStore.First(KeyRange.Between(current.NextPage.Value, end), pageSize));
             }
 
             foreach (JobVersion version in await queue.ReadJobsAsync(ids).ConfigureAwait(false))
             {
-                current.Ids.Dequeue();
+                current.IdsToRead.Dequeue();
                 if (version.Job?.Stage == JobStage.Ready)
                     current.Jobs.Enqueue(version);
             }
@@ -152,60 +162,31 @@ internal sealed class ReadyScanner(QueueStore queue, int workers, Action onFound
 #pragma warning restore CA1031
         {
             queue.Report(e);
-            await pause.WaitAsync(TimeSpan.FromMilliseconds(PeriodMilliseconds)).ConfigureAwait(false);
+            await pause.WaitAsync(PauseAfterError).ConfigureAwait(false);
         }
 
         isReading = false;
         onFound();
     }
 
-    private void AddPage(Pass current, KeyValue[] entries, int pageSize)
+    private void AddPage(ReadyScan current, KeyValue[] entries, int pageSize)
     {
         foreach (KeyValue entry in entries)
         {
             string id = QueueKeys.IdOf(entry);
             long time = queue.Keys.NumberOf(entry, JobStage.Ready);
             current.From ??= time;
-            if (IsOwn(QueueKeys.KeyOrIdOf(entry), current.Period))
-                current.Ids.Enqueue(id);
-            else if (current.OthersIds.Count < pageSize)
-                current.OthersIds.Enqueue(id);
+            if (Assignment.IsOwn(QueueKeys.KeyOrIdOf(entry), current.Period))
+                current.IdsToRead.Enqueue(id);
+            else if (current.OtherNodesIds.Count < pageSize)
+                current.OtherNodesIds.Enqueue(id);
             else
                 Notice(time);
         }
 
         // If a whole page belongs to others, so may the whole backlog: a few keys can have very high limits.
-        if (current.Ids.Count == 0 && current.Jobs.Count == 0 && !current.HasOffered)
-            current.TakeFromOthers(readAhead);
-        current.Cursor = entries.Length < pageSize ? null : entries[^1].Key.Append([0]);
-    }
-
-    private sealed class Pass(long period)
-    {
-        public long Period => period;
-
-        /// <summary>The time of its first job.</summary>
-        public long? From { get; set; }
-
-        /// <summary>The start of the next page; null after the last.</summary>
-        public StoreKey? Cursor { get; set; }
-
-        /// <summary>The jobs whose records are to be read.</summary>
-        public Queue<string> Ids { get; } = [];
-
-        /// <summary>The oldest jobs of the other nodes' shares.</summary>
-        public Queue<string> OthersIds { get; } = [];
-
-        public Queue<JobVersion> Jobs { get; } = [];
-
-        public bool HasOffered { get; set; }
-
-        public bool HasUnread => Cursor is not null || Ids.Count > 0;
-
-        public void TakeFromOthers(int count)
-        {
-            while (Ids.Count < count && OthersIds.Count > 0)
-                Ids.Enqueue(OthersIds.Dequeue());
-        }
+        if (current.IdsToRead.Count == 0 && current.Jobs.Count == 0 && !current.HasDelivered)
+            current.TakeFromOtherNodes(readAhead);
+        current.NextPage = entries.Length < pageSize ? null : entries[^1].Key.Append([0]);
     }
 }

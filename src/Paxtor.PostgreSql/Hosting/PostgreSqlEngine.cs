@@ -22,6 +22,8 @@ internal sealed class PostgreSqlEngine(EngineSources sources, Func<bool> isDevel
 
     internal override bool ReusesKeys => false;
 
+    internal override long DefaultBacklogBytes => 4L << 30;
+
     internal override string ServersSetting => "the connection string";
 
     public override void Check(string cluster) => sources.Read().ReadPassword();

@@ -35,7 +35,7 @@ internal sealed class LockService
     private bool inspectionArmed;
     private bool closed;
 
-    /// <param name="store">The store; its loop is the node's.</param>
+    /// <param name="store">The store, which gets admission control unless it has it. Its loop is the node's.</param>
     /// <param name="sessions">The session manager, not started yet.</param>
     /// <param name="node">The node's name, <c>name@host</c>.</param>
     /// <param name="incarnation">The node's incarnation, which was never used before under this name.</param>
@@ -53,7 +53,7 @@ internal sealed class LockService
         options.Validate();
         store.Loop.AssertCurrent();
         LockMetrics.Publish();
-        Store = new AdmittingStore(store, log);
+        Store = store as AdmittingStore ?? new AdmittingStore(store, log);
         Loop = store.Loop;
         Admission = new AdmissionGate(Store);
         Sessions = sessions;
@@ -71,7 +71,7 @@ internal sealed class LockService
         sessions.OnLost = SessionLost;
     }
 
-    /// <summary>The store behind admission control. Names and states share it with the locks.</summary>
+    /// <summary>The store behind admission control.</summary>
     public AdmittingStore Store { get; }
 
     /// <summary>The requests that were granted since this was reset, and the sum of their waits.</summary>

@@ -6,6 +6,7 @@ using Paxtor.Names;
 using Paxtor.Processes;
 using Paxtor.Quorum.Client;
 using Paxtor.Sessions;
+using Paxtor.Store;
 using Paxtor.Transport;
 
 namespace Paxtor.Node;
@@ -32,8 +33,9 @@ internal sealed class NodeServices
             loggers.CreateLogger("Paxtor.Session")
         );
         CrashNotices = new CrashNotices(store, options.Session.TimeToLive, loggers.CreateLogger("Paxtor.Session"));
+        Store = new AdmittingStore(store, loggers.CreateLogger("Paxtor.Locks"));
         LockService = new LockService(
-            store,
+            Store,
             Sessions,
             options.Name,
             options.Incarnation,
@@ -84,7 +86,7 @@ internal sealed class NodeServices
             Access = options.Access,
         };
         Processes.Remoting = Remoting;
-        Names = new(LockService.Store, Sessions, Members, Processes, Starvation, loggers.CreateLogger("Paxtor.Names"));
+        Names = new(Store, Sessions, Members, Processes, Starvation, loggers.CreateLogger("Paxtor.Names"));
         Names.Host.Access = options.Access;
         Remoting.Activity = Activity = new ActivityExchange(Remoting, new(LockService, Processes.Metrics));
         (store as QuorumStore)?.OnStoreSize = Names.Idle.OnStoreSize;
@@ -96,6 +98,9 @@ internal sealed class NodeServices
             options.Session.TimeToLive
         );
     }
+
+    /// <summary>The store behind admission control, for locks, names, states and job queues.</summary>
+    public AdmittingStore Store { get; }
 
     public SessionManager Sessions { get; }
 

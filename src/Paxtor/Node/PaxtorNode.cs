@@ -116,6 +116,9 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// <summary>The name of the store that the nodes use, such as <c>etcd</c>. Null with the embedded quorum.</summary>
     internal string? Engine => settings.Engine?.Name;
 
+    /// <inheritdoc cref="StoreEngine.DefaultBacklogBytes"/>
+    internal long DefaultBacklogBytes => settings.Engine?.DefaultBacklogBytes ?? StoreEngine.MemoryBacklogBytes;
+
     /// <summary>For services, which may be injected before the start.</summary>
     internal (ILocks Locks, IProcesses Processes, INames Names) Early =>
         (deferredLocks, deferredProcesses, deferredNames);

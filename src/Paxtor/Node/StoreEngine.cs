@@ -17,6 +17,9 @@ namespace Paxtor;
 /// </remarks>
 public abstract class StoreEngine
 {
+    /// <summary>The backlog of a job queue that suits a store which keeps its keys in memory.</summary>
+    internal const long MemoryBacklogBytes = 128L << 20;
+
     /// <summary>The name of the engine, such as <c>etcd</c>.</summary>
     public abstract string Name { get; }
 
@@ -70,6 +73,9 @@ public abstract class StoreEngine
 
     /// <summary>Whether lock queue entries reuse earlier keys; see <see cref="Locks.LockQueueSlots"/>.</summary>
     internal virtual bool ReusesKeys => true;
+
+    /// <summary>The default of a job queue's <c>MaxBacklogBytes</c>.</summary>
+    internal virtual long DefaultBacklogBytes => MemoryBacklogBytes;
 
     /// <summary>The clock of the nodes. A test cluster has its own.</summary>
     internal virtual TimeProvider Time => BootTimeProvider.Instance;

@@ -66,7 +66,7 @@ internal static class QueueBackup
         }
 
         foreach ((string key, int count) in admitted)
-            yield return (keys.Gate(key), new KeyGateProto(count, 1).ToArray());
+            yield return (keys.Admitted(key), new AdmittedCountProto(count, 1).ToArray());
         yield return (keys.Counts.Append(QueueKeys.Number(0)), counts.Encode());
     }
 

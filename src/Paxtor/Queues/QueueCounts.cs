@@ -3,7 +3,7 @@ namespace Paxtor.JobQueues;
 /// <summary>The number of jobs in each stage, and their <see cref="StoredJob.Size"/>.</summary>
 /// <remarks>
 /// They are stored because PostgreSQL and etcd take too long to count a large backlog. Each writer adds its changes to
-/// one of several stripes, so that writers rarely conflict.
+/// one of several counters, so that writers rarely conflict.
 /// </remarks>
 internal readonly record struct QueueCounts(
     long Scheduled,

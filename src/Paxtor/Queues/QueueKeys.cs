@@ -13,8 +13,8 @@ namespace Paxtor.JobQueues;
 /// paxtor/wake/q/NAME/STAGE/ AT ORDER ID         the index of each stage but "running"; see EntryValueOf
 ///                   /running/ LEASE WORKER      the same; its revision is the attempt's fencing token
 ///                   /line/KEY 0xFF PLACE ORDER ID   the same, for the blocked jobs of a key
-///                   /gate/KEY                   KeyGate, while the key has admitted jobs
-///                   /count/ STRIPE              QueueCounts
+///                   /gate/KEY                   AdmittedCount, while the key has admitted jobs
+///                   /count/ NUMBER              QueueCounts, in one of several counters
 ///                   /relayed                    rewritten whenever keys under from/ are deleted
 ///                   /worker/ LEASE              under that lease: the number of a writer's last commit
 ///                   /client/ LEASE              the same
@@ -126,10 +126,12 @@ internal sealed class QueueKeys
     /// <summary>Returns the lower bound of the entries whose first number is at least the given one.</summary>
     public StoreKey Index(JobStage stage, long number) => Index(stage).Append(Number(number));
 
-    public StoreKey Gate(string key) => indexes.Append($"gate/{key}");
+    /// <summary>Returns where the number of a key's admitted jobs is stored.</summary>
+    public StoreKey Admitted(string key) => indexes.Append($"gate/{key}");
 
-    /// <summary>UTF-8 never contains the last byte, so no key's line is within that of another.</summary>
-    public StoreKey Line(string key) => indexes.Append($"line/{key}").Append([0xFF]);
+    /// <summary>Returns the prefix of the entries of a key's blocked jobs, in the order of their admission.</summary>
+    /// <remarks>UTF-8 never contains the last byte, so no key's prefix begins with that of another.</remarks>
+    public StoreKey BlockedOf(string key) => indexes.Append($"line/{key}").Append([0xFF]);
 
     /// <summary>Returns the index entries of a job, that of its stage first.</summary>
     public StoreKey[] EntriesOf(StoredJob job)
@@ -138,7 +140,9 @@ internal sealed class QueueKeys
         if (job.Stage == JobStage.Running)
             return [Entry(Index(job.Stage), job.Lease, job.Worker, "")];
         StoreKey entry = Entry(Index(job.Stage), job.At, job.Order, job.Id);
-        return job.Stage == JobStage.Blocked ? [entry, Entry(Line(job.Key), job.Place, job.Order, job.Id)] : [entry];
+        if (job.Stage == JobStage.Blocked)
+            return [entry, Entry(BlockedOf(job.Key), job.Place, job.Order, job.Id)];
+        return [entry];
     }
 
     private static StoreKey Entry(StoreKey prefix, long first, long second, string id) =>

@@ -33,6 +33,8 @@ internal sealed class PostgresEngine : StoreEngine
 
     internal override bool ReusesKeys => usual.ReusesKeys;
 
+    internal override long DefaultBacklogBytes => usual.DefaultBacklogBytes;
+
     public override ICoordinationStore CreateStore(StoreEngineContext context)
     {
         EngineSettings settings = EngineSettings.Read(options, context.Cluster, context.RequestTimeout);

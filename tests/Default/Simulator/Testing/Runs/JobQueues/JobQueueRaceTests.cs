@@ -14,7 +14,7 @@ public sealed class JobQueueRaceTests
     {
         Scene scene = new(limit: 1);
         scene.Enqueue(scene.Slow, new() { Id = "first", Key = "key" });
-        scene.SlowStore.Hold(static request => request.Then[0].Range.Start == QueueAudit.Keys.Gate("key"));
+        scene.SlowStore.Hold(static request => request.Then[0].Range.Start == QueueAudit.Keys.Admitted("key"));
         scene.Cancel(scene.Slow, "first");
         scene.Enqueue(scene.Fast, new() { Id = "second", Key = "key" });
         scene.Release();

@@ -97,8 +97,8 @@ internal sealed class QueueConsistency(RunState run, QueueAudit audit)
 
         foreach ((string key, int admitted) in jobs.Where(static job => job.IsAdmitted).CountBy(static job => job.Key))
         {
-            unexplained.Remove(Keys.Gate(key), out KeyValue? gate);
-            if (gate is null || KeyGateProto.Read(gate.Value.Span).Admitted != admitted)
+            unexplained.Remove(Keys.Admitted(key), out KeyValue? gate);
+            if (gate is null || AdmittedCountProto.Read(gate.Value.Span).Admitted != admitted)
                 run.Fail($"In {where}, the gate of '{key}' does not count its {admitted} admitted jobs.");
         }
 

@@ -8,7 +8,7 @@ namespace Paxtor.JobQueues;
 /// <param name="FirstReady">The earliest <see cref="StoredJob.At"/> of a ready job.</param>
 /// <param name="FirstScheduled">The earliest <see cref="StoredJob.At"/> of a scheduled job.</param>
 /// <param name="Revision">The revision.</param>
-internal sealed record QueueSurvey(
+internal sealed record QueueSummary(
     JobQueueInfo Info,
     long[] Workers,
     long? FirstReady,
@@ -17,7 +17,7 @@ internal sealed record QueueSurvey(
 )
 {
     /// <summary>Also updates the queue's <see cref="QueueStore.Head"/>.</summary>
-    public static async ValueTask<QueueSurvey> ReadAsync(QueueStore queue)
+    public static async ValueTask<QueueSummary> ReadAsync(QueueStore queue)
     {
         QueueKeys keys = queue.Keys;
         Operation[] reads =
@@ -51,7 +51,7 @@ internal sealed record QueueSurvey(
             OldestAge = TimeSpan.FromMilliseconds(now - oldest),
             BacklogBytes = counts.Size,
         };
-        return new QueueSurvey(info, workers, ready, scheduled, read.Revision);
+        return new QueueSummary(info, workers, ready, scheduled, read.Revision);
 
         Operation ReadFirst(JobStage stage) => QueueStore.First(KeyRange.Prefix(keys.Index(stage)), 1);
 
