@@ -25,8 +25,9 @@ public sealed class JobQueueOptions
 
     /// <summary>The number of attempts that may follow the first. The default is 10.</summary>
     /// <remarks>
-    /// An attempt counts if it throws, times out, or its node crashes or is cut off. After the last, the job moves to
-    /// the failed list; a recurring job instead keeps the error, and waits for its next due time.
+    /// An attempt counts if it throws or times out, or if its node cannot read the arguments, crashes or is cut off.
+    /// After the last, the job moves to the failed list. A recurring job instead keeps the error, and waits for its
+    /// next due time.
     /// </remarks>
     public int MaxRetries { get; set; } = 10;
 

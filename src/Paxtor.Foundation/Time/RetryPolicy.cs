@@ -16,7 +16,11 @@ internal enum AttemptOutcome
 /// <summary>The attempts so far at one piece of work, such as one due time of a job.</summary>
 /// <param name="Count">The attempts that count against the limit, including the latest.</param>
 /// <param name="EarlierFailures">For recurring work, the failures at other due times since its last success.</param>
-internal readonly record struct AttemptHistory(long Count, int EarlierFailures = 0);
+internal readonly record struct AttemptHistory(long Count, int EarlierFailures = 0)
+{
+    /// <summary>Whether the attempt before the latest was lost; null if the caller does not store that.</summary>
+    public bool? WasPreviousLost { get; init; }
+}
 
 /// <summary>Decides when the application's work, such as a job or a reminder, is retried or given up.</summary>
 /// <remarks>It has no state and no clock. Callers store the attempts, so any node can make the next decision.</remarks>
@@ -45,17 +49,12 @@ internal readonly record struct RetryPolicy(Backoff Backoff, int? MaxRetries = n
         if (IsExhaustedBy(attempts.Count))
             return null;
 
-        // Limited retries always back off, so that a few quick crashes do not use them up.
-        if (MaxRetries is not null)
-            return now + Delay(attempts.Count, jitter);
-
-        // One lost node says nothing about the work. From the second on, the work may be what crashes them.
-        bool isFailover = outcome == AttemptOutcome.Lost && attempts.Count == 1;
-        if (isFailover)
+        if (outcome == AttemptOutcome.Lost && IsFailover(attempts))
             return now;
 
         // Without its earlier failures, a job that is due every few seconds would never get beyond the first delays.
-        return now + Delay(attempts.Count + attempts.EarlierFailures, jitter);
+        long failures = MaxRetries is null ? attempts.Count + attempts.EarlierFailures : attempts.Count;
+        return now + Delay(failures, jitter);
     }
 
     /// <summary>Returns the delay after a number of consecutive failures, regardless of the limit.</summary>
@@ -71,4 +70,16 @@ internal readonly record struct RetryPolicy(Backoff Backoff, int? MaxRetries = n
     /// </summary>
     public TimeSpan DelayWhenOverdueBy(TimeSpan overdue) =>
         TimeSpan.FromTicks(Math.Clamp(overdue.Ticks, Backoff.First.Ticks, Backoff.Longest.Ticks));
+
+    /// <summary>
+    /// One lost node says nothing about the work. From the second in a row on, the work may be what crashes them.
+    /// </summary>
+    private bool IsFailover(AttemptHistory attempts)
+    {
+        if (attempts.WasPreviousLost is not null)
+            return !attempts.WasPreviousLost.Value;
+
+        // With only a count to go by, limited retries always back off, so that a few quick crashes do not use them up.
+        return attempts.Count == 1 && MaxRetries is null;
+    }
 }

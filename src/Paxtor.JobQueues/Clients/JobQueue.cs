@@ -75,8 +75,8 @@ internal sealed class JobQueue<TJob> : JobQueue, IJobQueue<TJob>, IOutboxQueue<T
         catch (Exception e)
         {
             throw new ContractException(
-                $"The job's arguments cannot be read as {typeof(TJob).Name}. Make that type compatible with them, and "
-                    + $"retry the job. {e.Message}",
+                $"The job's arguments cannot be read as {typeof(TJob).Name}. Unless a deployment is still under way, "
+                    + $"make that type compatible with them. {e.Message}",
                 e
             );
         }

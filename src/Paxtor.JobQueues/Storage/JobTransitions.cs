@@ -8,11 +8,8 @@ internal enum AttemptEnd
 {
     Completed,
 
-    /// <summary>It threw or timed out.</summary>
+    /// <summary>It threw or timed out, or this node could not read the arguments.</summary>
     Failed,
-
-    /// <summary>The arguments cannot be deserialized, so a retry would not help.</summary>
-    Unreadable,
 
     /// <summary>The job was cancelled or deleted.</summary>
     Cancelled,
@@ -108,18 +105,22 @@ internal static class JobTransitions
             return Complete(job with { Error = "" }, options, moment);
         if (running.Stop == JobStop.Cancel)
             return GiveUp(job with { Error = CancelledError }, moment);
-        if (end == AttemptEnd.ShutDown)
-            return Restart(job with { Attempts = job.Attempts - 1 });
 
-        job = job with { Error = Truncate(error, moment.IsFull ? MaxErrorCharsWhenFull : MaxErrorChars) };
-        RetryPolicy retries = options.RetryPolicy;
-        if (end == AttemptEnd.Unreadable || retries.IsExhaustedBy(job.Attempts))
+        AttemptOutcome outcome = OutcomeOf(end);
+        if (outcome == AttemptOutcome.ShutDown)
+            job = job with { Attempts = job.Attempts - 1 };
+        else
+            job = job with { Error = Truncate(error, moment.IsFull ? MaxErrorCharsWhenFull : MaxErrorChars) };
+
+        AttemptHistory attempts = new(job.Attempts) { WasPreviousLost = running.WasLost };
+        DateTimeOffset now = StoredTime.Read(moment.Now);
+        DateTimeOffset? next = options.RetryPolicy.NextAttempt(attempts, outcome, now, jitter);
+        if (next is null)
             return GiveUp(job, moment);
-
-        // One lost node says nothing about the job. From the second on, the job may be what crashes them.
-        if (end == AttemptEnd.Lost && !running.WasLost)
+        if (next == now && outcome != AttemptOutcome.Failed)
             return Restart(job);
-        long afterBackOff = moment.Now + (long)retries.Delay(job.Attempts, jitter).TotalMilliseconds;
+
+        long afterBackOff = next.Value.ToUnixTimeMilliseconds();
         return job with
         {
             Stage = JobStage.Scheduled,
@@ -157,6 +158,14 @@ internal static class JobTransitions
 
     public static StoredJob? Delete(StoredJob? job) =>
         job?.Stage == JobStage.Running ? job with { Stop = JobStop.Delete, Successor = null } : null;
+
+    private static AttemptOutcome OutcomeOf(AttemptEnd end) =>
+        end switch
+        {
+            AttemptEnd.ShutDown => AttemptOutcome.ShutDown,
+            AttemptEnd.Lost => AttemptOutcome.Lost,
+            _ => AttemptOutcome.Failed,
+        };
 
     /// <summary>Several missed due times result in one run, for the latest.</summary>
     private static long LatestDue(StoredJob job, Moment moment)

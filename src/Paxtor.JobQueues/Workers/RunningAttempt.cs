@@ -120,10 +120,9 @@ internal sealed class RunningAttempt(QueueStore queue, Session session, JobVersi
             Number = Job.Attempts,
             Token = session.TokenBase + claim.Revision,
         };
-        Func<JobAttempt, CancellationToken, Task>? handler = null;
         try
         {
-            handler = binder(Job.Arguments);
+            Func<JobAttempt, CancellationToken, Task> handler = binder(Job.Arguments);
             // The thread pool may have been starved, or the process paused, since the claim.
             if (session.IsValid && Volatile.Read(ref ending) is null)
                 await handler(attempt, cancellation.Token).ConfigureAwait(OwnContext.IsCurrent);
@@ -133,7 +132,7 @@ internal sealed class RunningAttempt(QueueStore queue, Session session, JobVersi
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            bool isFirst = TryEnd(handler is null ? AttemptEnd.Unreadable : AttemptEnd.Failed, e);
+            bool isFirst = TryEnd(AttemptEnd.Failed, e);
             if (!isFirst && e is not OperationCanceledException)
                 QueueLog.ThrewWhenCancelled(queue.Log, e, Job.Id, queue.Keys.Name);
         }

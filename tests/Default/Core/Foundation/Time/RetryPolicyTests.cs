@@ -26,6 +26,15 @@ public sealed class RetryPolicyTests
     }
 
     [Fact]
+    public void LostAttempt_AfterOneThatIsKnownNotToBeLost_IsRetriedAtOnce_WithinTheLimit()
+    {
+        Assert.Equal(0, Seconds(Limited, new(2) { WasPreviousLost = false }, AttemptOutcome.Lost));
+        Assert.Equal(2, Seconds(Limited, new(2) { WasPreviousLost = true }, AttemptOutcome.Lost));
+        Assert.Equal(2, Seconds(Limited, new(2) { WasPreviousLost = false }, AttemptOutcome.Failed));
+        Assert.Null(Seconds(Limited, new(3) { WasPreviousLost = false }, AttemptOutcome.Lost));
+    }
+
+    [Fact]
     public void EarlierFailures_LengthenTheDelay_OnlyWithoutALimit()
     {
         Assert.Equal(8, Seconds(Unlimited, new(1, EarlierFailures: 3), AttemptOutcome.Failed));

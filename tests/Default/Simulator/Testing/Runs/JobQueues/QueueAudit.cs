@@ -163,7 +163,7 @@ internal sealed class QueueAudit(RunState run, RequestLedger requests, int limit
     {
         run.Counts.Add("jobs failed");
         bool isCancelled = job.Error.Contains("was cancelled", StringComparison.Ordinal);
-        if (job.Attempts <= MaxRetries && !isCancelled && !requests.PlanOf(job.Arguments).IsUnreadable)
+        if (job.Attempts <= MaxRetries && !isCancelled)
             run.Fail($"The job {job.Id} is given up after {job.Attempts} attempts: {job.Error}");
     }
 

@@ -133,16 +133,6 @@ public sealed class AttemptTests : QueueCluster
     }
 
     [Fact]
-    public async Task UnreadableArguments_FailOnlyTheirJob()
-    {
-        await Client.GetJobQueue<int[]>(Name).EnqueueAsync([1], new() { Id = "bad", Key = "key" });
-        await AddAsync("good", "key");
-        await StartAsync();
-        await NextAsync("good");
-        Assert.Contains("cannot be read as Work", (await UntilAsync("bad", QueuedJobState.Failed)).Error);
-    }
-
-    [Fact]
     public async Task StaleAttempt_IsCancelled_AndCannotCompleteItsJob()
     {
         await StartAsync("a");
