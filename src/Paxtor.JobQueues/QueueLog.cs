@@ -67,4 +67,12 @@ internal static partial class QueueLog
             + "this node's session ends. Make the handler observe its token, or raise HostOptions.ShutdownTimeout."
     )]
     public static partial void OutlastsHost(ILogger log, string queue);
+
+    [LoggerMessage(
+        EventId = 707,
+        Level = LogLevel.Warning,
+        Message = "A job of the queue {Queue}, and perhaps others, has {Members}, which its type does not read. The "
+            + "job runs without that data. If a property was renamed, give it its stored name with [JsonPropertyName]."
+    )]
+    public static partial void UnreadArguments(ILogger log, string queue, string members);
 }

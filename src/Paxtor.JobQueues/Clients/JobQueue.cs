@@ -64,24 +64,6 @@ internal sealed class JobQueue<TJob> : JobQueue, IJobQueue<TJob>, IOutboxQueue<T
         return NewJob.Create(Serialize(job), options ?? new EnqueueOptions(), node.Time.GetUtcNow());
     }
 
-    /// <exception cref="ContractException">The bytes are not those of a <typeparamref name="TJob"/>.</exception>
-    public TJob Deserialize(byte[] arguments)
-    {
-        using SerializingNode current = new(node.Runtime?.Processes);
-        try
-        {
-            return node.Serializer.Deserialize<TJob>(arguments) ?? throw new InvalidDataException("They are null.");
-        }
-        catch (Exception e)
-        {
-            throw new ContractException(
-                $"The job's arguments cannot be read as {typeof(TJob).Name}. Unless a deployment is still under way, "
-                    + $"make that type compatible with them. {e.Message}",
-                e
-            );
-        }
-    }
-
     private async Task<EnqueueResult> SendAsync(NewJob job, CancellationToken cancellationToken)
     {
         long pending = Interlocked.Add(ref pendingBytes, job.Record.Size);

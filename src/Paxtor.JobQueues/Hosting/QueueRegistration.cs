@@ -65,11 +65,12 @@ internal sealed class QueueRegistration(string name, Type jobType, string cluste
         handlerType = typeof(THandler);
         createBinder = (services, onDisposed) =>
         {
-            JobQueue<TJob> queue = (JobQueue<TJob>)Resolve(services);
+            NodeQueues queues = Resolve(services).Queues;
+            ArgumentReader<TJob> reader = new(queues.Node, name, queues.Log);
             IServiceScopeFactory scopes = services.GetRequiredService<IServiceScopeFactory>();
             return arguments =>
             {
-                TJob job = queue.Deserialize(arguments);
+                TJob job = reader.Read(arguments);
                 return (attempt, token) => RunInScopeAsync<TJob, THandler>(scopes, onDisposed, job, attempt, token);
             };
         };

@@ -5,7 +5,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Paxtor.Serialization;
 
-/// <summary>Reads stored states, and tells what of them it has not read. Thread-safe.</summary>
+/// <summary>Reads stored states and jobs, and tells what of them it has not read. Thread-safe.</summary>
 /// <param name="options">The options of the serializer.</param>
 /// <param name="plain">The same without <see cref="JsonRestorer"/>, as earlier releases read states.</param>
 internal sealed class JsonStateReader(JsonSerializerOptions options, JsonSerializerOptions plain)
@@ -26,10 +26,7 @@ internal sealed class JsonStateReader(JsonSerializerOptions options, JsonSeriali
     {
         try
         {
-            if (options.UnmappedMemberHandling == JsonUnmappedMemberHandling.Disallow)
-                Deserialize<T>(bytes, options);
-            UnreadMembers.Current = unread;
-            return Deserialize<T>(bytes, Collecting);
+            return ReadStrictly<T>(bytes, unread);
         }
         catch (Exception e) when (e is not (JsonException or OutOfMemoryException))
         {
@@ -37,6 +34,18 @@ internal sealed class JsonStateReader(JsonSerializerOptions options, JsonSeriali
             unread.Rests.Clear();
             unread.Dropped.Add($"possibly some of {Encoding.UTF8.GetString(bytes)} ({e.Message})");
             return Deserialize<T>(bytes, plain);
+        }
+    }
+
+    /// <summary>Like <see cref="Read"/>, but throws whatever the serializer would.</summary>
+    public T? ReadStrictly<T>(ReadOnlySpan<byte> bytes, UnreadMembers unread)
+    {
+        if (options.UnmappedMemberHandling == JsonUnmappedMemberHandling.Disallow)
+            Deserialize<T>(bytes, options);
+        UnreadMembers.Current = unread;
+        try
+        {
+            return Deserialize<T>(bytes, Collecting);
         }
         finally
         {

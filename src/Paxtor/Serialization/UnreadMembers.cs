@@ -5,8 +5,8 @@ using System.Text.Json.Serialization.Metadata;
 namespace Paxtor.Serialization;
 
 /// <summary>
-/// Collects what a stored state has and its type does not read, at any depth. Each type gets extension data for it, so
-/// names, derived types and converters count exactly as they do for the serializer.
+/// Collects what a stored state or job has and its type does not read, at any depth. Each type gets extension data for
+/// it, so names, derived types and converters count exactly as they do for the serializer.
 /// </summary>
 internal sealed class UnreadMembers
 {
@@ -19,6 +19,13 @@ internal sealed class UnreadMembers
 
     /// <summary>What cannot be written back, each as <c>Type.Name = value</c>.</summary>
     public List<string> Dropped { get; } = [];
+
+    /// <summary>The members that converters have skipped, each as <c>Type.Name</c>.</summary>
+    public List<string> SkippedNames { get; } = [];
+
+    /// <summary>All members that were not read, each as <c>Type.Name</c>.</summary>
+    public IEnumerable<string> Names =>
+        Rests.SelectMany(static rest => rest.Unknown.Select(m => NameOf(rest.Info.Type, m.Key))).Concat(SkippedNames);
 
     /// <summary>For writing: the name under which each object gets its index in <see cref="Rests"/>.</summary>
     public string? Tag { get; init; }
@@ -38,13 +45,19 @@ internal sealed class UnreadMembers
     public static void Skip(ref Utf8JsonReader reader, Type type, string name)
     {
         if (Current is null)
+        {
             reader.Skip();
-        else
-            Current.Dropped.Add(Describe(type, name, JsonElement.ParseValue(ref reader)));
+            return;
+        }
+
+        Current.SkippedNames.Add(NameOf(type, name));
+        Current.Dropped.Add(Describe(type, name, JsonElement.ParseValue(ref reader)));
     }
 
     public static string Describe(Type type, string name, JsonElement value) =>
-        $"{Difference.NameOf(type)}.{name} = {value.GetRawText()}";
+        $"{NameOf(type, name)} = {value.GetRawText()}";
+
+    private static string NameOf(Type type, string name) => $"{Difference.NameOf(type)}.{name}";
 
     private static void AddRest(JsonTypeInfo info)
     {
