@@ -63,9 +63,11 @@ public sealed record QueuedJob
     /// <summary>Whether it was cancelled or deleted, and its handler has not returned yet.</summary>
     public bool IsStopping { get; init; }
 
-    /// <summary>
-    /// The last error with its stack trace, or null. It is truncated to 2,000 characters, or 100 in a full queue.
-    /// </summary>
+    /// <summary>The last error with its stack trace, or null.</summary>
+    /// <remarks>
+    /// An error of more than 2,000 characters keeps its messages and the application's stack frames first. A full queue
+    /// keeps only 100 characters of the innermost message. The log has the whole exception.
+    /// </remarks>
     public string? Error { get; init; }
 
     internal static QueuedJob Of(StoredJob job) =>

@@ -39,10 +39,6 @@ internal static class JobTransitions
 {
     /// <summary>Part of the stored format: it marks a failed job as cancelled.</summary>
     private const string CancelledError = "The job was cancelled.";
-    private const int MaxErrorChars = 2000;
-
-    /// <summary>Otherwise a full queue whose jobs all fail would grow to several times its limit.</summary>
-    private const int MaxErrorCharsWhenFull = 100;
 
     public static StoredJob Enqueue(StoredJob? old, StoredJob job, bool replaces, Moment moment)
     {
@@ -110,7 +106,7 @@ internal static class JobTransitions
         if (outcome == AttemptOutcome.ShutDown)
             job = job with { Attempts = job.Attempts - 1 };
         else
-            job = job with { Error = Truncate(error, moment.IsFull ? MaxErrorCharsWhenFull : MaxErrorChars) };
+            job = job with { Error = JobError.ToStored(error, moment.IsFull) };
 
         AttemptHistory attempts = new(job.Attempts) { WasPreviousLost = running.WasLost };
         DateTimeOffset now = StoredTime.Read(moment.Now);
@@ -269,12 +265,5 @@ internal static class JobTransitions
             Attempts = 0,
             IsAdmitted = false,
         };
-    }
-
-    /// <summary>Also replaces halves of surrogate pairs, which UTF-8 cannot hold.</summary>
-    private static string Truncate(string text, int length)
-    {
-        string start = text.Length <= length ? text : text[..(length - 1)] + "…";
-        return System.Text.Encoding.UTF8.GetString(System.Text.Encoding.UTF8.GetBytes(start));
     }
 }

@@ -95,7 +95,7 @@ internal sealed class RunningAttempt(QueueStore queue, Session session, JobVersi
         Activity? span = QueueTelemetry.StartAttempt(queue.Keys.Name, Job);
         await CallHandlerAsync(binder).ConfigureAwait(OwnContext.IsCurrent);
         if (Error is not null)
-            ErrorText = FaultInfo.Text(Error, static e => e.ToString()) ?? "";
+            ErrorText = JobError.Describe(Error);
         QueueTelemetry.EndAttempt(queue.Keys.Name, span, End, Error, time.GetElapsedTime(startedAt));
         IsWorking = false;
         session.Detach(this);

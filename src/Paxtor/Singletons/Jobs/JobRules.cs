@@ -218,9 +218,8 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
     /// <summary>Returns an exception and its causes as one line of valid Unicode, within the limit.</summary>
     private static string Describe(Exception error)
     {
-        string message = FaultInfo.MessageOf(error);
-        StringBuilder text = new();
-        string whole = $"{error.GetType().Name}: {message.AsSpan(0, Math.Min(message.Length, MaxErrorChars))}";
+        const string BeforeCause = " ---> ";
+        List<string> parts = [$"{error.GetType().Name}: {FaultInfo.MessageOf(error)}"];
         // What follows a bare cancellation only says how the operation was aborted.
         string[] bare = [new TaskCanceledException().Message, new OperationCanceledException().Message];
         for (
@@ -229,10 +228,15 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
             cause = cause.Inner
         )
         {
-            if (!whole.Contains(cause.Message, StringComparison.Ordinal))
-                whole += $" ---> {cause.Type[(cause.Type.LastIndexOfAny(['.', '+']) + 1)..]}: {cause.Message}";
+            // A message that repeats its cause's may be cut before that.
+            bool isRepeated = parts.Exists(part => part.Contains(cause.Message, StringComparison.Ordinal));
+            if (!isRepeated || parts.Sum(static part => part.Length) >= MaxErrorChars)
+                parts.Add($"{cause.Type[(cause.Type.LastIndexOfAny(['.', '+']) + 1)..]}: {cause.Message}");
         }
 
+        int room = MaxErrorChars - 1 - ((parts.Count - 1) * BeforeCause.Length);
+        string whole = parts.Count == 1 ? parts[0] : string.Join(BeforeCause, ErrorMessages.Fit(parts, room));
+        StringBuilder text = new();
         foreach (Rune rune in whole.EnumerateRunes())
         {
             if (text.Length + rune.Utf16SequenceLength >= MaxErrorChars)

@@ -1,0 +1,85 @@
+using System.Text;
+
+namespace Paxtor.JobQueues;
+
+/// <summary>Shortens stack traces to the frames that most likely belong to the application.</summary>
+internal static class StackTraces
+{
+    /// <summary>Stands for frames that are left out.</summary>
+    private const string Gap = "\n   …";
+
+    private static readonly string[] Frameworks = ["System.", "Microsoft.", "Npgsql.", "Paxtor."];
+
+    /// <summary>Returns the traces with a line break before each frame, and within a total length.</summary>
+    /// <param name="traces">The traces of an exception and its causes, the innermost first.</param>
+    /// <param name="totalChars">The limit.</param>
+    public static string[] Shorten(string?[] traces, int totalChars)
+    {
+        Frame[][] frames = [.. traces.Select(ReadFrames)];
+        int room = totalChars - (traces.Length * Gap.Length);
+        foreach (Frame frame in ByImportance([.. frames.SelectMany(static trace => trace)]))
+        {
+            int chars = frame.Line.Length + Gap.Length;
+            frame.IsKept = chars <= room;
+            if (frame.IsKept)
+                room -= chars;
+        }
+
+        return [.. frames.Select(Write)];
+    }
+
+    /// <summary>
+    /// An application normally has line numbers, and its packages have none. Otherwise, its frames are the outermost:
+    /// it calls its libraries. What room is left goes to the frames nearest to the throw.
+    /// </summary>
+    private static IEnumerable<Frame> ByImportance(Frame[] frames) =>
+        [
+            .. frames.Where(static frame => !frame.IsFramework && frame.HasLineNumber),
+            .. frames.Where(static frame => !frame.IsFramework && !frame.HasLineNumber).Reverse(),
+            .. frames.Where(static frame => frame.IsFramework && frame.HasLineNumber),
+            .. frames.Where(static frame => frame.IsFramework && !frame.HasLineNumber),
+        ];
+
+    /// <summary>Omits parameters, and the repetitions that recursion and rethrowing cause.</summary>
+    private static Frame[] ReadFrames(string? trace) =>
+        [
+            .. (trace ?? "")
+                .Split('\n', StringSplitOptions.TrimEntries)
+                .Where(static line => line.StartsWith("at ", StringComparison.Ordinal))
+                .Select(static line => WithoutParameters(line["at ".Length..]))
+                .Distinct(StringComparer.Ordinal)
+                .Select(static method => new Frame(method)),
+        ];
+
+    private static string WithoutParameters(string method)
+    {
+        int open = method.IndexOf('(', StringComparison.Ordinal);
+        int close = open < 0 ? -1 : method.IndexOf(')', open);
+        return close < 0 ? method : method[..open] + method[(close + 1)..];
+    }
+
+    private static string Write(Frame[] frames)
+    {
+        StringBuilder text = new();
+        for (int i = 0; i < frames.Length; i++)
+        {
+            if (frames[i].IsKept)
+                text.Append(frames[i].Line);
+            else if (i == 0 || frames[i - 1].IsKept)
+                text.Append(Gap);
+        }
+
+        return text.ToString();
+    }
+
+    private sealed class Frame(string method)
+    {
+        public string Line { get; } = $"\n   at {method}";
+
+        public bool HasLineNumber => method.Contains(":line ", StringComparison.Ordinal);
+
+        public bool IsFramework => Frameworks.Any(prefix => method.StartsWith(prefix, StringComparison.Ordinal));
+
+        public bool IsKept { get; set; }
+    }
+}
