@@ -76,6 +76,9 @@ public readonly record struct Operation
     /// <summary>Get: the caller does not use the count, so an engine need not find it.</summary>
     internal bool IgnoresCount { get; init; }
 
+    /// <summary>Get: the caller uses only the keys, so an engine may return empty values.</summary>
+    internal bool IgnoresValues { get; init; }
+
     /// <summary>Creates an operation that reads a range of keys.</summary>
     /// <param name="range">The keys.</param>
     /// <param name="sortBy">The property to sort by. The order of ties is undefined.</param>

@@ -28,6 +28,7 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
     private readonly TransactionReader reader;
     private readonly ContinuityGuard guard;
     private readonly LastWriteCheck lastWrite;
+    private readonly NarrowedReads narrowedReads;
     private readonly byte[] probeFrame;
     private readonly ILogger logger;
     private readonly Action? endSession;
@@ -57,6 +58,7 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
         watches = new EtcdWatchMultiplexer(loop, endpoints, guard, Limits, new WatchCodec(keys, reader), logger);
         members = new EtcdMembers(loop, endpoints, guard, settings, probeFrame);
         lastWrite = new LastWriteCheck(calls, guard, writer, reader, logger);
+        narrowedReads = new NarrowedReads(SendAsync);
         endpoints.OnReady = OnReady;
         endpoints.OnDenied = calls.Pump;
         endpoints.Start();
@@ -91,6 +93,13 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
         ArgumentNullException.ThrowIfNull(transaction);
         Loop.AssertCurrent();
         Check(StoreRequestValidator.Validate(transaction, Limits));
+        if (NarrowedReads.AppliesTo(transaction))
+            return await narrowedReads.ReadAsync(transaction).ConfigureAwait(false);
+        return await SendAsync(transaction).ConfigureAwait(false);
+    }
+
+    private async ValueTask<TransactionResult> SendAsync(Transaction transaction)
+    {
         byte[] frame = writer.Write(transaction);
         Check(StoreRequestValidator.ValidateSize(frame.Length - GrpcFrame.HeaderBytes, Limits));
         bool writes = !transaction.IsReadOnly;

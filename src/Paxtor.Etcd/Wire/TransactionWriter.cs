@@ -110,6 +110,7 @@ internal sealed class TransactionWriter(KeySpace keys)
                 : get.SortBy != SortTarget.Key ? Ascending
                 : 0,
             SortTarget = (int)get.SortBy,
+            KeysOnly = get.IgnoresValues,
             CountOnly = get.CountOnly,
             MaxCreateRevision = get.MaxCreateRevision,
         }.Write(writer);
