@@ -26,6 +26,8 @@
       href: guides/leader-election.md
     - name: Job queues
       href: guides/queues.md
+    - name: Operate job queues
+      href: guides/queue-operations.md
     - name: Actors
       href: guides/actors.md
     - name: Calls and reentrancy

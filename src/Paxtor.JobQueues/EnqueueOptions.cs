@@ -6,7 +6,8 @@ public sealed record EnqueueOptions
     /// <summary>An id of 1 to 200 characters that is unique in the queue. By default, one is generated.</summary>
     /// <remarks>
     /// Enqueueing has no effect while a job with this id waits, runs or has failed, and for
-    /// <see cref="JobQueueOptions.KeepCompleted"/> after it has completed. Ids are case-sensitive.
+    /// <see cref="JobQueueOptions.KeepCompleted"/> after it has completed. A failed job keeps its id for
+    /// <see cref="JobQueueOptions.KeepFailed"/>, by default until it is deleted. Ids are case-sensitive.
     /// </remarks>
     public string? Id { get; init; }
 

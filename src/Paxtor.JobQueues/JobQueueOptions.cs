@@ -8,6 +8,7 @@ public sealed class JobQueueOptions
 {
     private const int MaxWorkers = 10_000;
     private static readonly TimeSpan Longest = TimeSpan.FromDays(45);
+    private static readonly TimeSpan LongestKeepFailed = TimeSpan.FromDays(3653);
 
     /// <summary>The number of jobs that this node runs at a time, from 0 to 10,000. The default is 10.</summary>
     public int Workers { get; set; } = 10;
@@ -50,6 +51,16 @@ public sealed class JobQueueOptions
     public TimeSpan KeepCompleted { get; set; } = TimeSpan.FromMinutes(10);
 
     /// <summary>
+    /// How long a job stays in the failed list, from zero to 10 years. The default is null, which keeps it until it is
+    /// retried or deleted.
+    /// </summary>
+    /// <remarks>
+    /// Within a few seconds after that, a node with workers deletes the job, which frees its id and its space in the
+    /// backlog. This includes cancelled jobs, and those that failed before the option was set.
+    /// </remarks>
+    public TimeSpan? KeepFailed { get; set; }
+
+    /// <summary>
     /// The size of the queue from which this node refuses to enqueue. The default is null, which means 4 GiB on
     /// PostgreSQL and 128 MiB on other engines.
     /// </summary>
@@ -69,6 +80,8 @@ public sealed class JobQueueOptions
         copy.MaxBacklogBytes ??= defaultBacklogBytes;
         if (RunTimeout == Timeout.InfiniteTimeSpan)
             copy.RunTimeout = null;
+        if (KeepFailed == Timeout.InfiniteTimeSpan)
+            copy.KeepFailed = null;
 
         Check(nameof(Workers), Workers, 0, MaxWorkers);
         Check(nameof(LimitPerKey), LimitPerKey, 1, int.MaxValue);
@@ -77,6 +90,7 @@ public sealed class JobQueueOptions
         Check(nameof(MaxBackOff), MaxBackOff, BackOff, Longest);
         Check(nameof(RunTimeout), copy.RunTimeout ?? Longest, TimeSpan.FromMilliseconds(1), Longest);
         Check(nameof(KeepCompleted), KeepCompleted, TimeSpan.Zero, Longest);
+        Check(nameof(KeepFailed), copy.KeepFailed ?? TimeSpan.Zero, TimeSpan.Zero, LongestKeepFailed);
         Check(nameof(MaxBacklogBytes), copy.MaxBacklogBytes.Value, 1, long.MaxValue);
         return copy;
 

@@ -75,4 +75,26 @@ internal static partial class QueueLog
             + "job runs without that data. If a property was renamed, give it its stored name with [JsonPropertyName]."
     )]
     public static partial void UnreadArguments(ILogger log, string queue, string members);
+
+    [LoggerMessage(
+        EventId = 708,
+        Level = LogLevel.Information,
+        Message = "Deleted {Count} failed jobs of the queue {Queue}, which had been kept for KeepFailed, {KeepFailed}."
+    )]
+    public static partial void FailedJobsExpired(ILogger log, int count, string queue, TimeSpan keepFailed);
+
+    [LoggerMessage(
+        EventId = 709,
+        Level = LogLevel.Warning,
+        Message = "The queue {Queue} has due jobs, but no node has workers for it. Start an instance that adds it with "
+            + "a handler. If it is no longer used, delete its jobs with 'paxtor queues delete'."
+    )]
+    public static partial void NoWorkers(ILogger log, string queue);
+
+    [LoggerMessage(
+        EventId = 710,
+        Level = LogLevel.Debug,
+        Message = "The queues cannot be read for their metrics; the node keeps trying."
+    )]
+    public static partial void NotMonitored(ILogger log, Exception error);
 }

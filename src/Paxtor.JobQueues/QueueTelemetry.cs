@@ -44,8 +44,8 @@ internal static class QueueTelemetry
         Times
     );
 
-    /// <summary>What the workers of this process have last read. Weak, so that it keeps no node alive.</summary>
-    private static readonly ConditionalWeakTable<QueueStore, JobQueueInfo> Queues = [];
+    /// <summary>What each reader in this process has last read. Weak, so that it keeps no node alive.</summary>
+    private static readonly ConditionalWeakTable<object, IReadOnlyList<JobQueueInfo>> Queues = [];
 
     /// <summary>The names of all queues that this program has declared.</summary>
     private static readonly ConcurrentDictionary<string, bool> Declared = new(StringComparer.Ordinal);
@@ -65,10 +65,28 @@ internal static class QueueTelemetry
             "By",
             "The size of a queue that counts against MaxBacklogBytes."
         );
+        Meter.Gauge(
+            "paxtor.queue.full",
+            () => Read(static queue => queue.IsFull ? 1 : 0),
+            "{queue}",
+            "1 while a queue refuses new jobs."
+        );
+        Meter.Gauge(
+            "paxtor.queue.nodes",
+            () => Read(static queue => queue.Nodes),
+            "{node}",
+            "Nodes that have workers for a queue."
+        );
+        Meter.Gauge(
+            "paxtor.queue.failing",
+            () => Read(static queue => queue.Failing),
+            "{job}",
+            "Recurring jobs that have failed, and not completed a run since."
+        );
     }
 
     private static IEnumerable<JobQueueInfo> Published =>
-        Queues.Select(static pair => pair.Value).DistinctBy(static queue => queue.Name, StringComparer.Ordinal);
+        Queues.SelectMany(static pair => pair.Value).DistinctBy(static queue => queue.Name, StringComparer.Ordinal);
 
     /// <summary>Makes a queue's counters start at 0.</summary>
     public static void Declare(string queue)
@@ -77,9 +95,9 @@ internal static class QueueTelemetry
             CounterBaselines.Register(AddZeros);
     }
 
-    public static void Publish(QueueStore queue, JobQueueInfo info) => Queues.AddOrUpdate(queue, info);
+    public static void Publish(object reader, IReadOnlyList<JobQueueInfo> queues) => Queues.AddOrUpdate(reader, queues);
 
-    public static void Withdraw(QueueStore queue) => Queues.Remove(queue);
+    public static void Withdraw(object reader) => Queues.Remove(reader);
 
     public static void Enqueued(string queue) => EnqueuedJobs.Add(1, TagOf(queue));
 

@@ -19,7 +19,7 @@ public enum QueuedJobState
     /// <summary>An attempt is running, or its node has crashed and no worker has noticed yet.</summary>
     Running = JobStage.Running,
 
-    /// <summary>It was given up or cancelled, and stays until it is retried or deleted.</summary>
+    /// <summary>It was given up or cancelled, and stays until it is retried, deleted or expires.</summary>
     Failed = JobStage.Failed,
 
     /// <summary>It has completed, and its id stays taken for <see cref="JobQueueOptions.KeepCompleted"/>.</summary>
@@ -63,6 +63,10 @@ public sealed record QueuedJob
     /// <summary>Whether it was cancelled or deleted, and its handler has not returned yet.</summary>
     public bool IsStopping { get; init; }
 
+    /// <summary>Whether it recurs, and no run has completed since an attempt failed.</summary>
+    /// <remarks>Such a job keeps its schedule, so its <see cref="State"/> does not show the failure.</remarks>
+    public bool IsFailing { get; init; }
+
     /// <summary>The last error with its stack trace, or null.</summary>
     /// <remarks>
     /// An error of more than 2,000 characters keeps its messages and the application's stack frames first. A full queue
@@ -84,6 +88,7 @@ public sealed record QueuedJob
             Attempts = job.Attempts,
             Node = job.Node.Length == 0 ? null : job.Node,
             IsStopping = job.Stop != JobStop.None,
+            IsFailing = job.IsFailing,
             Error = job.Error.Length == 0 ? null : job.Error,
         };
 }

@@ -13,7 +13,10 @@ internal sealed record QueueRow(
     long Scheduled,
     long Running,
     long Failed,
-    long OldestAgeSeconds
+    long OldestAgeSeconds,
+    long Failing,
+    bool IsFull,
+    bool LacksWorkers
 )
 {
     public static QueueRow Of(JobQueueInfo queue) =>
@@ -26,7 +29,10 @@ internal sealed record QueueRow(
             queue.Scheduled,
             queue.Running,
             queue.Failed,
-            (long)queue.OldestAge.TotalSeconds
+            (long)queue.OldestAge.TotalSeconds,
+            queue.Failing,
+            queue.IsFull,
+            queue.LacksWorkers
         );
 }
 
@@ -44,12 +50,13 @@ internal sealed record QueuedJobRow(
     DateTimeOffset? NextAttemptAt,
     int Attempts,
     string? Node,
-    string? Error
+    string? Error,
+    bool IsFailing
 )
 {
     public const int MaxListed = 50;
 
-    /// <summary>Reads the earliest jobs in a state, by default the failed ones.</summary>
+    /// <summary>Reads the earliest jobs in a state, or the failing ones. The default is the failed ones.</summary>
     /// <exception cref="ArgumentException">The name or the state is invalid.</exception>
     public static async Task<QueuedJobRow[]> ListAsync(
         PaxtorNode node,
@@ -58,14 +65,11 @@ internal sealed record QueuedJobRow(
         CancellationToken cancellationToken
     )
     {
-        QueuedJobState wanted = QueuedJobState.Failed;
-        bool isKnown = state is null || Enum.TryParse(state, ignoreCase: true, out wanted);
-        if (!isKnown)
-            throw new ArgumentException(
-                $"The state must be one of {string.Join(", ", Enum.GetNames<QueuedJobState>())}."
-            );
-        return await node.GetJobQueues()
-            .ListJobsAsync(queue, wanted, cancellationToken)
+        IJobQueues queues = node.GetJobQueues();
+        IAsyncEnumerable<QueuedJob> jobs = string.Equals(state, "failing", StringComparison.OrdinalIgnoreCase)
+            ? queues.ListFailingJobsAsync(queue, cancellationToken)
+            : queues.ListJobsAsync(queue, ParseState(state), cancellationToken);
+        return await jobs
             .Take(MaxListed)
             .Select(Of)
             .ToArrayAsync(cancellationToken)
@@ -90,6 +94,17 @@ internal sealed record QueuedJobRow(
         return job is null || job.State == QueuedJobState.Completed ? null : StateText.Of(job.Arguments.Span, 0);
     }
 
+    private static QueuedJobState ParseState(string? state)
+    {
+        if (state is null)
+            return QueuedJobState.Failed;
+        if (Enum.TryParse(state, ignoreCase: true, out QueuedJobState parsed))
+            return parsed;
+        throw new ArgumentException(
+            $"The state must be one of {string.Join(", ", Enum.GetNames<QueuedJobState>())}, Failing."
+        );
+    }
+
     private static Task<QueuedJob?> FindAsync(PaxtorNode node, string path, CancellationToken cancellationToken)
     {
         // Only the id can contain a slash.
@@ -112,6 +127,7 @@ internal sealed record QueuedJobRow(
             job.NextAttemptAt,
             job.Attempts,
             job.Node,
-            job.Error is null ? null : VisibleText.Lines(job.Error)
+            job.Error is null ? null : VisibleText.Lines(job.Error),
+            job.IsFailing
         );
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Paxtor.JobQueues;
 using Paxtor.Node;
 
 namespace Paxtor.Cli.Commands;
@@ -12,7 +13,8 @@ internal static class StatusCommand
 
         Each line shows a voter's role, term, log, snapshot and sessions. The command briefly joins as a client, so its
         own session is included in the count. With --engine etcd, the voters are the etcd members. With
-        --engine postgres, it shows whether the server can be used, and why not.
+        --engine postgres, it shows whether the server can be used, and why not. Without --json, it also names the job
+        queues that are full, lack workers or have failing jobs.
 
         Exit codes: 0 there is a quorum; 69 no quorum, or the voters belong to different clusters; 77 the engine
         denies access; 78 invalid configuration.
@@ -62,6 +64,8 @@ internal static class StatusCommand
                     Print(view, isEmbedded: options.Engine is null);
                 if (!parsed.GetValue(json) && view.Credentials.Count > 1)
                     Print(view.Credentials);
+                if (!parsed.GetValue(json) && view.HasQuorum)
+                    await PrintQueueProblemsAsync(call).ConfigureAwait(false);
                 return view is { HasQuorum: true, IsSplit: false } ? ExitCodes.Ok : ExitCodes.NoQuorum;
             });
         });
@@ -102,6 +106,18 @@ internal static class StatusCommand
         catch (QuorumUnavailableException)
         {
             return [];
+        }
+    }
+
+    private static async Task PrintQueueProblemsAsync(ClientCall call)
+    {
+        try
+        {
+            QueuesView.PrintProblems(await call.Node.GetJobQueues().ListAsync(call.Stop).ConfigureAwait(false));
+        }
+        catch (PaxtorException e)
+        {
+            Output.Warn($"the job queues could not be read: {e.Message}");
         }
     }
 

@@ -10,12 +10,21 @@ internal sealed class QueueAdmin(NodeQueues queues) : IJobQueues
 {
     private const int PageSize = 100;
 
-    public async Task<IReadOnlyList<JobQueueInfo>> ListAsync(CancellationToken cancellationToken = default)
+    public Task<IReadOnlyList<JobQueueInfo>> ListAsync(CancellationToken cancellationToken = default) =>
+        ListExceptAsync([], cancellationToken);
+
+    public async Task<IReadOnlyList<JobQueueInfo>> ListExceptAsync(
+        IEnumerable<string> omitted,
+        CancellationToken cancellationToken
+    )
     {
         (List<KeyValue> records, _) = await queues
             .RunAsync(static node => node.Store.ScanAsync(KeyRange.Prefix(QueueKeys.AllQueues)), cancellationToken)
             .ConfigureAwait(false);
-        IEnumerable<string> names = records.Select(static r => QueueKeys.ReadName(r.Key.Span)).OfType<string>();
+        IEnumerable<string> names = records
+            .Select(static r => QueueKeys.ReadName(r.Key.Span))
+            .OfType<string>()
+            .Except(omitted, StringComparer.Ordinal);
         JobQueueInfo?[] all = await Task.WhenAll(names.Select(name => GetAsync(name, cancellationToken)))
             .ConfigureAwait(false);
         return [.. all.OfType<JobQueueInfo>()];
@@ -34,15 +43,25 @@ internal sealed class QueueAdmin(NodeQueues queues) : IJobQueues
         if (!Enum.IsDefined(state))
             throw new ArgumentOutOfRangeException(nameof(state), $"{state} is not a {nameof(QueuedJobState)}.");
         JobStage stage = (JobStage)state;
-        KeyRange? rest = KeyRange.Prefix(new QueueKeys(queue).Index(stage));
-        while (rest is not null)
+        StoreKey index = new QueueKeys(queue).Index(stage);
+        await foreach (StoredJob job in ReadIndexAsync(queue, index, cancellationToken).ConfigureAwait(false))
         {
-            KeyRange range = rest.Value;
-            (JobVersion[] jobs, rest) = await queues
-                .ReadAsync(queue, store => ReadPageAsync(store, range), cancellationToken)
-                .ConfigureAwait(false);
-            foreach (JobVersion version in jobs.Where(version => version.Job?.Stage == stage))
-                yield return QueuedJob.Of(version.Job!);
+            if (job.Stage == stage)
+                yield return QueuedJob.Of(job);
+        }
+    }
+
+    public async IAsyncEnumerable<QueuedJob> ListFailingJobsAsync(
+        string queue,
+        [EnumeratorCancellation] CancellationToken cancellationToken = default
+    )
+    {
+        NodeQueues.CheckName(queue);
+        StoreKey index = new QueueKeys(queue).Failing;
+        await foreach (StoredJob job in ReadIndexAsync(queue, index, cancellationToken).ConfigureAwait(false))
+        {
+            if (job.IsFailing)
+                yield return QueuedJob.Of(job);
         }
     }
 
@@ -84,6 +103,25 @@ internal sealed class QueueAdmin(NodeQueues queues) : IJobQueues
     {
         StorePage page = await StorePage.ReadAsync(queue.Store, range, PageSize).ConfigureAwait(false);
         return (await queue.ReadJobsAsync([.. page.Items.Select(QueueKeys.IdOf)]).ConfigureAwait(false), page.Rest);
+    }
+
+    /// <summary>Reads the jobs of an index, which may have changed since their entries were read.</summary>
+    private async IAsyncEnumerable<StoredJob> ReadIndexAsync(
+        string queue,
+        StoreKey index,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        KeyRange? rest = KeyRange.Prefix(index);
+        while (rest is not null)
+        {
+            KeyRange range = rest.Value;
+            (JobVersion[] jobs, rest) = await queues
+                .ReadAsync(queue, store => ReadPageAsync(store, range), cancellationToken)
+                .ConfigureAwait(false);
+            foreach (StoredJob job in jobs.Select(static version => version.Job).OfType<StoredJob>())
+                yield return job;
+        }
     }
 
     private Task<bool> ChangeAsync(

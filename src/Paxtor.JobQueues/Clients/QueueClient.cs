@@ -76,14 +76,14 @@ internal sealed class QueueClient(QueueStore queue, TimeSpan patience)
     public async ValueTask<bool> SetPausedAsync(bool isPaused)
     {
         QueueKeys keys = queue.Keys;
-        Operation[] puts =
-        [
-            Operation.Put(keys.Queue, new QueueProto(isPaused).ToArray()),
-            Operation.Put(keys.Signal, QueueSignal.Inspect.Encode()),
-        ];
         while (true)
         {
             await queue.ReadHeadAsync().ConfigureAwait(false);
+            Operation[] puts =
+            [
+                Operation.Put(keys.Queue, new QueueProto(isPaused, queue.Head.BacklogLimit ?? 0).ToArray()),
+                Operation.Put(keys.Signal, QueueSignal.Inspect.Encode()),
+            ];
             Transaction change = new([Compare.ModIs(keys.Queue, queue.Head.Revision)], puts, []);
             if ((await queue.Store.CommitAsync(change).ConfigureAwait(false)).Succeeded)
                 return true;

@@ -21,10 +21,13 @@ internal sealed class QueueRegistration(string name, Type jobType, string cluste
     /// <summary>Registers a queue's services, unless an earlier call has.</summary>
     public static QueueRegistration Add<TJob>(IServiceCollection services, string name, string cluster)
     {
-        QueueRegistration? queue = services
-            .Where(static service => service.ServiceType == typeof(QueueRegistration))
-            .Select(static service => (QueueRegistration)service.ImplementationInstance!)
-            .FirstOrDefault(earlier => earlier.Name == name);
+        QueueRegistration[] earlier =
+        [
+            .. services
+                .Where(static service => service.ServiceType == typeof(QueueRegistration))
+                .Select(static service => (QueueRegistration)service.ImplementationInstance!),
+        ];
+        QueueRegistration? queue = Array.Find(earlier, other => other.Name == name);
         if (queue is not null)
         {
             bool isSame = queue.JobType == typeof(TJob) && queue.Cluster == cluster;
@@ -52,6 +55,8 @@ internal sealed class QueueRegistration(string name, Type jobType, string cluste
         services.AddSingleton<IHostedService>(s => new QueueHost(queue.NodeOf(s), queue.Resolve(s), onDisposed =>
             queue.createBinder?.Invoke(s, onDisposed)
         ));
+        if (!Array.Exists(earlier, other => other.Cluster == cluster))
+            services.AddSingleton<IHostedService>(queue.CreateMonitor);
         return queue;
     }
 
@@ -123,6 +128,15 @@ internal sealed class QueueRegistration(string name, Type jobType, string cluste
     public HostedNode NodeOf(IServiceProvider services) =>
         services.GetKeyedService<HostedNode>(cluster)
         ?? throw new PaxtorConfigurationException(new NodeNeed($"AddJobQueue(\"{name}\")", cluster).Problem);
+
+    private QueueMonitor CreateMonitor(IServiceProvider services)
+    {
+        IEnumerable<string> withWorkers = services
+            .GetServices<QueueRegistration>()
+            .Where(q => q.Cluster == cluster && q.handlerType is not null && q.Resolve(services).Options.Workers > 0)
+            .Select(static q => q.Name);
+        return new QueueMonitor(NodeOf(services), [.. withWorkers]);
+    }
 
     private InvalidOperationException Conflict(string what) =>
         new($"The queue '{name}' was already added with another {what}. Give each queue its own name.");

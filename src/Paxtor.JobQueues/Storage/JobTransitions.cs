@@ -37,9 +37,6 @@ internal readonly record struct Moment(long Now, long Order, bool IsPaused, bool
 /// </remarks>
 internal static class JobTransitions
 {
-    /// <summary>Part of the stored format: it marks a failed job as cancelled.</summary>
-    private const string CancelledError = "The job was cancelled.";
-
     public static StoredJob Enqueue(StoredJob? old, StoredJob job, bool replaces, Moment moment)
     {
         if (old is null || IsExpired(old, moment))
@@ -100,7 +97,7 @@ internal static class JobTransitions
         if (end == AttemptEnd.Completed)
             return Complete(job with { Error = "" }, options, moment);
         if (running.Stop == JobStop.Cancel)
-            return GiveUp(job with { Error = CancelledError }, moment);
+            return GiveUp(MarkCancelled(job), moment);
 
         AttemptOutcome outcome = OutcomeOf(end);
         if (outcome == AttemptOutcome.ShutDown)
@@ -138,7 +135,7 @@ internal static class JobTransitions
 
     /// <summary>For a retry of all failed jobs, which must not run one that was withdrawn on purpose.</summary>
     public static StoredJob? RetryUnlessCancelled(StoredJob job, Moment moment) =>
-        job.Error == CancelledError ? job : Retry(job, moment);
+        job.Error == StoredJob.CancelledError ? job : Retry(job, moment);
 
     public static StoredJob? Cancel(StoredJob? job, Moment moment)
     {
@@ -149,11 +146,19 @@ internal static class JobTransitions
             {
                 Stop = JobStop.Cancel,
             }
-            : GiveUp(job with { Error = CancelledError }, moment);
+            : GiveUp(MarkCancelled(job), moment);
     }
+
+    /// <summary>Removes a job that has been in the failed list for the given time.</summary>
+    public static StoredJob? ExpireFailed(StoredJob? job, TimeSpan keep, Moment moment) =>
+        job?.Stage == JobStage.Failed && job.At + (long)keep.TotalMilliseconds <= moment.Now ? null : job;
 
     public static StoredJob? Delete(StoredJob? job) =>
         job?.Stage == JobStage.Running ? job with { Stop = JobStop.Delete, Successor = null } : null;
+
+    /// <summary>A failing job keeps its error, since a skipped run does not show that it works again.</summary>
+    private static StoredJob MarkCancelled(StoredJob job) =>
+        job.IsFailing ? job : job with { Error = StoredJob.CancelledError };
 
     private static AttemptOutcome OutcomeOf(AttemptEnd end) =>
         end switch

@@ -27,6 +27,7 @@ internal sealed class QueueBatch(QueueStore queue, Session session, BatchReads r
         await LoadAsync().ConfigureAwait(false);
         QueueHead head = queue.Head;
         long headRevision = head.Revision;
+        long? storedLimit = head.BacklogLimit;
         Moment moment = new(queue.Now, order, head.IsPaused, IsFull: false);
         for (int i = 0; i < changes.Length; i++)
         {
@@ -48,9 +49,11 @@ internal sealed class QueueBatch(QueueStore queue, Session session, BatchReads r
 
         // So no job is claimed after a pause.
         edit.Conditions.Add(Compare.ModIs(queue.Keys.Queue, headRevision));
-        if (Writes && headRevision == 0)
-            edit.Operations.Add(Operation.Put(queue.Keys.Queue, default));
-        readsHead = headRevision == 0 || edit.Growth.Size > 0;
+        long? limit = LimitToStore(storedLimit);
+        bool writesQueue = limit != storedLimit || (Writes && headRevision == 0);
+        if (writesQueue)
+            edit.Operations.Add(Operation.Put(queue.Keys.Queue, new QueueProto(moment.IsPaused, limit ?? 0).ToArray()));
+        readsHead = writesQueue || headRevision == 0 || edit.Growth.Size > 0;
     }
 
     /// <param name="counterKey">The counter to which it adds its changes of the queue's counts.</param>
@@ -91,6 +94,21 @@ internal sealed class QueueBatch(QueueStore queue, Session session, BatchReads r
 
         if (signal != QueueSignal.None)
             queue.OnSignal?.Invoke(signal, revision);
+    }
+
+    /// <summary>
+    /// Returns the limit of this batch's enqueues if the stored one is missing, or wrong about whether the queue is
+    /// full. Changing it makes all writers retry, so nodes with different limits do not overwrite it at each commit.
+    /// </summary>
+    private long? LimitToStore(long? stored)
+    {
+        long? own = Array.Find(changes, static change => change.Enqueues)?.BacklogLimit;
+        if (own is null || stored is null)
+            return own ?? stored;
+        long size = queue.Head.Total.Size + edit.Growth.Size;
+        bool isFull = size >= own;
+        bool seemsFull = size >= stored;
+        return isFull == seemsFull ? stored : own;
     }
 
     private async ValueTask LoadAsync()
@@ -142,7 +160,7 @@ internal sealed class QueueBatch(QueueStore queue, Session session, BatchReads r
     private LimitReachedException Full(JobChange change) =>
         new(
             $"The job was not enqueued, because the queue '{queue.Keys.Name}' has reached its limit of "
-                + $"{change.BacklogLimit:N0} bytes. Let it drain, delete failed jobs, shorten "
-                + "JobQueueOptions.KeepCompleted, or raise MaxBacklogBytes."
+                + $"{change.BacklogLimit:N0} bytes. Let it drain, delete failed jobs, set "
+                + "JobQueueOptions.KeepFailed, shorten KeepCompleted, or raise MaxBacklogBytes."
         );
 }

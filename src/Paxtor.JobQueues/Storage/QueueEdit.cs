@@ -53,8 +53,9 @@ internal sealed class QueueEdit(QueueKeys keys, BatchReads reads)
             foreach (StoreKey entry in keys.EntriesOf(after))
             {
                 needed.Add(entry);
-                // Rewriting the entry of a running job would change the token that JobFence expects.
-                if (!oldEntries.Contains(entry))
+                // Rewriting the entry of a running job would change the token that JobFence expects. That of a failing
+                // job is missing if an older node has recorded the failure.
+                if (!oldEntries.Contains(entry) || entry.Span.StartsWith(keys.Failing.Span))
                     Operations.Add(Operation.Put(entry, QueueKeys.EntryValueOf(after)));
             }
         }

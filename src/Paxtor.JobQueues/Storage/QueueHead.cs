@@ -12,6 +12,9 @@ internal sealed class QueueHead
 
     public bool IsPaused { get; private set; }
 
+    /// <summary>The limit that an enqueue has recorded, for status only. Each node enforces its own.</summary>
+    public long? BacklogLimit { get; private set; }
+
     /// <summary>Called when it becomes paused, which an answer that a newer one has overtaken can also cause.</summary>
     public Action? OnPaused { get; set; }
 
@@ -26,7 +29,9 @@ internal sealed class QueueHead
         KeyValue? queue = read.Results[^2].First;
         Revision = queue?.ModRevision ?? 0;
         bool wasPaused = IsPaused;
-        IsPaused = queue is not null && QueueProto.Read(queue.Value.Span).IsPaused;
+        QueueProto record = queue is null ? default : QueueProto.Read(queue.Value.Span);
+        IsPaused = record.IsPaused;
+        BacklogLimit = record.BacklogLimit > 0 ? record.BacklogLimit : null;
         counters.Clear();
         Total = default;
         foreach (KeyValue counter in read.Results[^1].Items)

@@ -26,6 +26,7 @@ internal sealed record QueueSummary(
             ReadFirst(JobStage.Ready),
             ReadFirst(JobStage.Scheduled),
             ReadFirst(JobStage.Blocked),
+            Operation.Get(KeyRange.Prefix(keys.Failing), countOnly: true),
             .. QueueHead.Reads(keys),
         ];
         TransactionResult read = await queue.ReadAsync(reads).ConfigureAwait(false);
@@ -42,12 +43,14 @@ internal sealed record QueueSummary(
         {
             Name = keys.Name,
             IsPaused = queue.Head.IsPaused,
+            IsFull = counts.Size >= queue.Head.BacklogLimit || queue.Node.StoreRefusesJobs,
             Nodes = workers.Length,
             Scheduled = counts.Scheduled,
             Blocked = counts.Blocked,
             Ready = counts.Ready,
             Running = counts.Running,
             Failed = counts.Failed,
+            Failing = read.Results[4].Count,
             OldestAge = TimeSpan.FromMilliseconds(now - oldest),
             BacklogBytes = counts.Size,
         };

@@ -1,5 +1,4 @@
 using Paxtor.Coordination;
-using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Wire;
 using Paxtor.Loop;
@@ -13,14 +12,15 @@ namespace Paxtor.JobQueues;
 /// Follows a queue for a node's workers, and makes the changes that nobody requests: restarts the jobs of ended
 /// sessions, and advances those whose time has come. Each node with workers does so, and the first wins. On the loop.
 /// </summary>
-internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers) : IWatchObserver
+internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSpan? keepFailed) : IWatchObserver
 {
-    private const int PageSize = 240;
-
     /// <summary>Signals and the member list say when to act. This updates gauges, and covers clock steps.</summary>
     private static readonly TimeSpan InspectionInterval = TimeSpan.FromSeconds(5);
 
     private readonly LoopAutoResetEvent wake = new(queue.Loop);
+    private readonly IndexSweep scheduled = new(queue, workers.Writer, JobStage.Scheduled, JobTransitions.Elapse);
+    private readonly JobExpiry expiry = new(queue, workers.Writer, keepFailed);
+    private readonly FailingIndexRepair failingIndex = new(queue);
     private IWatch? watch;
     private bool isStopped;
 
@@ -29,9 +29,6 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers) : IWat
 
     /// <summary>The earliest time of a scheduled job.</summary>
     private long? scheduledFrom;
-
-    /// <summary>The time from which completed jobs are yet to be checked for expiry.</summary>
-    private long? expiringFrom;
 
     /// <summary>The revision of the latest signal that has asked for an inspection.</summary>
     public long InspectionRevision { get; private set; }
@@ -155,20 +152,17 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers) : IWat
         {
             long from = scheduledFrom.Value;
             scheduledFrom = null;
-            NoticeScheduled(await ElapseAsync(session, JobStage.Scheduled, from).ConfigureAwait(false));
+            (long? next, _) = await scheduled.RunPageAsync(session, from, queue.Now).ConfigureAwait(false);
+            NoticeScheduled(next);
         }
 
-        if (expiringFrom is not null)
-        {
-            long? next = await ElapseAsync(session, JobStage.Completed, expiringFrom.Value).ConfigureAwait(false);
-            expiringFrom = next <= queue.Now - 1000 ? next : null; // The last second's can wait for an inspection.
-        }
+        await expiry.StepAsync(session).ConfigureAwait(false);
 
         double milliseconds = Math.Min(
             Time.Until(inspectAt).TotalMilliseconds,
             (scheduledFrom - queue.Now) ?? long.MaxValue
         );
-        return expiringFrom is null ? TimeSpan.FromMilliseconds(Math.Ceiling(milliseconds)) : TimeSpan.Zero;
+        return expiry.HasWork ? TimeSpan.Zero : TimeSpan.FromMilliseconds(Math.Ceiling(milliseconds));
     }
 
     private async ValueTask InspectAsync(Session session)
@@ -180,7 +174,7 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers) : IWat
         (List<KeyValue> running, _) = await queue.Store.ScanAsync(runningIndex).ConfigureAwait(false);
         QueueSummary summary = await QueueSummary.ReadAsync(queue).ConfigureAwait(false);
         watch ??= queue.Store.Watch(new WatchRequest(KeyRange.Single(queue.Keys.Signal), summary.Revision + 1), this);
-        QueueTelemetry.Publish(queue, summary.Info);
+        QueueTelemetry.Publish(queue, [summary.Info]);
 
         int rank = Array.IndexOf(summary.Workers, session.Lease.Value);
         if (rank < 0)
@@ -191,14 +185,19 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers) : IWat
         }
 
         Registered = session;
-        if (rank == 0 && queue.Head.Total.Completed > 0)
-            expiringFrom ??= 0;
         NoticeScheduled(summary.FirstScheduled);
         workers.Scanner.Assignment = new JobAssignment(rank, summary.Workers.Length);
         workers.Scanner.Notice(summary.FirstReady);
         RestartOrphans(session, running, summary.Workers);
         workers.Dispatch();
         await CancelStoppedAsync().ConfigureAwait(false);
+
+        // Cleaning up is not urgent, so the first node does it alone.
+        if (rank != 0)
+            return;
+        expiry.Begin();
+        if (summary.Info.Failing > 0)
+            await failingIndex.CheckNextPageAsync().ConfigureAwait(false);
     }
 
     /// <summary>
@@ -255,35 +254,5 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers) : IWat
             if (stored.Job?.Stop is JobStop.Cancel or JobStop.Delete)
                 attempt.Cancel(AttemptEnd.Cancelled);
         }
-    }
-
-    /// <summary>Advances one page of the jobs whose time has come, and returns the time of the next.</summary>
-    private async ValueTask<long?> ElapseAsync(Session session, JobStage stage, long from)
-    {
-        QueueKeys keys = queue.Keys;
-        StoreKey future = keys.Index(stage, queue.Now + 1);
-        Operation readDue = QueueStore.First(KeyRange.Between(keys.Index(stage, from), future), PageSize + 1);
-        Operation readNext = QueueStore.First(KeyRange.Between(future, KeyRange.Prefix(keys.Index(stage)).End), 1);
-        TransactionResult read = await queue.ReadAsync(readDue, readNext).ConfigureAwait(false);
-        KeyValue[] due = read.Results[0].Items;
-
-        LoopCompletion<bool>? last = null;
-        foreach (KeyValue entry in due.Take(PageSize))
-        {
-            LoopCompletion<bool> done = new(queue.Loop);
-            workers.Writer.Submit(
-                new JobChange(QueueKeys.IdOf(entry), JobTransitions.Elapse)
-                {
-                    Session = session,
-                    OnDone = _ => done.TrySetResult(true),
-                }
-            );
-            last = done;
-        }
-
-        if (last is not null)
-            await last.Task.ConfigureAwait(false);
-        KeyValue? next = due.Length > PageSize ? due[^1] : read.Results[1].First;
-        return next is null ? null : keys.NumberOf(next, stage);
     }
 }

@@ -35,7 +35,7 @@ internal sealed class QueueWorkers
         released = new LoopAutoResetEvent(queue.Loop);
         Writer = new QueueWriter(queue, queue.Keys.Workers);
         Scanner = new ReadyScanner(queue, options.Workers, Dispatch);
-        Upkeep = new QueueUpkeep(queue, this);
+        Upkeep = new QueueUpkeep(queue, this, options.KeepFailed);
     }
 
     public QueueWriter Writer { get; }

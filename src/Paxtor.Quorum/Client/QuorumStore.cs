@@ -160,6 +160,9 @@ internal sealed partial class QuorumStore : ICoordinationStore, IStoreStatus, IN
     /// </summary>
     public Action<long, long>? OnStoreSize { get; set; }
 
+    /// <summary>Whether the embedded store has no room for new queued jobs, by the latest status of a voter.</summary>
+    public bool RefusesJobs { get; private set; }
+
     /// <inheritdoc/>
     public IDisposable ObserveQuorum(Action<bool> observer)
     {
@@ -336,7 +339,11 @@ internal sealed partial class QuorumStore : ICoordinationStore, IStoreStatus, IN
                 if (!voters.OnStatus(voter, VoterStatusFrame.Read(message), now) && logger is not null)
                     LogForeign(logger, voter.Name);
                 if (voter is { IsForeign: false, Status.HasQuorum: true })
+                {
+                    RefusesJobs = StoreShares.RefusesJobs(voter.Status.StoredBytes, voter.Status.NameBytesMax);
                     OnStoreSize?.Invoke(voter.Status.StoredBytes, voter.Status.NameBytesMax);
+                }
+
                 Update(now);
                 break;
             case FrameKind.Goodbye:

@@ -102,6 +102,9 @@ internal sealed class NodeServices
     /// <summary>The store behind admission control, for locks, names, states and job queues.</summary>
     public AdmittingStore Store { get; }
 
+    /// <inheritdoc cref="QuorumStore.RefusesJobs"/>
+    public bool StoreRefusesJobs => (options.Store as QuorumStore)?.RefusesJobs == true;
+
     public SessionManager Sessions { get; }
 
     /// <summary>Revokes the sessions of crashed nodes.</summary>

@@ -13,6 +13,7 @@ namespace Paxtor.JobQueues;
 /// paxtor/wake/q/NAME/STAGE/ AT ORDER ID         the index of each stage but "running"; see EntryValueOf
 ///                   /running/ LEASE WORKER      the same; its revision is the attempt's fencing token
 ///                   /line/KEY 0xFF PLACE ORDER ID   the same, for the blocked jobs of a key
+///                   /failing/ID                 the same, for StoredJob.IsFailing; 8f85121c does not maintain it
 ///                   /gate/KEY                   AdmittedCount, while the key has admitted jobs
 ///                   /count/ NUMBER              QueueCounts, in one of several counters
 ///                   /relayed                    rewritten whenever keys under from/ are deleted
@@ -41,6 +42,7 @@ internal sealed class QueueKeys
         Jobs = WellKnownKeys.QueuedJobPrefix.Append($"{name}/job/");
         // Before the jobs, so a backup that has read a receipt also reads its job.
         Receipts = WellKnownKeys.QueuedJobPrefix.Append($"{name}/from/");
+        Failing = indexes.Append("failing/");
         Relayed = indexes.Append("relayed");
         Counts = indexes.Append("count/");
         Workers = indexes.Append("worker/");
@@ -61,6 +63,8 @@ internal sealed class QueueKeys
     public StoreKey Jobs { get; }
 
     public StoreKey Receipts { get; }
+
+    public StoreKey Failing { get; }
 
     public StoreKey Relayed { get; }
 
@@ -134,7 +138,10 @@ internal sealed class QueueKeys
     public StoreKey BlockedOf(string key) => indexes.Append($"line/{key}").Append([0xFF]);
 
     /// <summary>Returns the index entries of a job, that of its stage first.</summary>
-    public StoreKey[] EntriesOf(StoredJob job)
+    public StoreKey[] EntriesOf(StoredJob job) =>
+        job.IsFailing ? [.. StageEntriesOf(job), Failing.Append(job.Id)] : StageEntriesOf(job);
+
+    private StoreKey[] StageEntriesOf(StoredJob job)
     {
         // A worker's next job overwrites the entry of its last, which saves PostgreSQL a deletion and a dead row.
         if (job.Stage == JobStage.Running)

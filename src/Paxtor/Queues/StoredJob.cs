@@ -27,6 +27,9 @@ internal enum JobStop
 /// <remarks>Times are milliseconds since 1970.</remarks>
 internal sealed record StoredJob
 {
+    /// <summary>Part of the stored format: this error marks a job or run as cancelled.</summary>
+    public const string CancelledError = "The job was cancelled.";
+
     /// <summary>What a store needs for a job's keys and numbers. Stored counts include it, so it is fixed.</summary>
     private const int Overhead = 600;
 
@@ -92,6 +95,9 @@ internal sealed record StoredJob
 
     /// <summary>The job that replaces this one when its running attempt has ended.</summary>
     public StoredJob? Successor { get; init; }
+
+    /// <summary>Whether it recurs, and no run has completed since an attempt failed.</summary>
+    public bool IsFailing => Recurrence is not null && Stage != JobStage.Failed && Error is not ("" or CancelledError);
 
     /// <summary>The bytes that it counts against the backlog limit. Indexes repeat the id and the key.</summary>
     public long Size =>

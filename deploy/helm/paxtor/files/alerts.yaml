@@ -151,6 +151,34 @@ groups:
           summary: A due job of queue {{ $labels.paxtor_queue_name }} has waited for more than an hour.
           runbook_url: docs/runbook.md#queued-jobs-wait-or-fail
 
+      - alert: PaxtorQueueFull
+        # A queue that drains while it is flooded is full only in some samples.
+        expr: max by (namespace, paxtor_queue_name) (max_over_time(paxtor_queue_full[5m])) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: Queue {{ $labels.paxtor_queue_name }} is full, and refuses new jobs.
+          runbook_url: docs/runbook.md#a-queue-is-full
+
+      - alert: PaxtorQueueWithoutWorkers
+        expr: |
+          max by (namespace, paxtor_queue_name) (paxtor_queue_nodes) == 0
+            and on (namespace, paxtor_queue_name) (
+              paxtor_queue_oldest_age_seconds > 0 or paxtor_queue_jobs{paxtor_queue_state="running"} > 0
+            )
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Queue {{ $labels.paxtor_queue_name }} has due jobs, but no node has workers for it.
+          runbook_url: docs/runbook.md#queued-jobs-wait-or-fail
+
+      - alert: PaxtorRecurringJobFails
+        expr: max by (namespace, paxtor_queue_name) (paxtor_queue_failing) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: A recurring job of queue {{ $labels.paxtor_queue_name }} has failed, and not completed a run since.
+          runbook_url: docs/runbook.md#queued-jobs-wait-or-fail
+
       - alert: PaxtorQueuedJobGivenUp
         expr: |
           sum by (namespace, paxtor_queue_name) (

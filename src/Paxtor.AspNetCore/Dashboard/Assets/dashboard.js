@@ -9,7 +9,7 @@ import {
   nodeLink, number, once, onDraw, patch, patchFocused, place, plain, request, shortName, span, state, table, unknown,
   unreadable, until,
 } from './page.js';
-import { drawQueues, jobsVersion, queuedJobDetail } from './queues.js';
+import { drawQueues, jobsVersion, queuedJobDetail, troubledQueues } from './queues.js';
 import { storedActors, storedState } from './states.js';
 
 const views = {
@@ -48,7 +48,7 @@ function drawPage() {
 
 function badge(view) {
   if (view === 'queues') {
-    const failed = state.queues?.reduce((sum, queue) => sum + queue.failed, 0);
+    const failed = state.queues?.reduce((sum, queue) => sum + queue.failed + queue.failing, 0);
     return failed > 0 && [' ', h('span', { class: 'count bad' }, `${number(failed)} failed`)];
   }
   const stuck = state.keys?.deadlocks?.length;
@@ -138,6 +138,7 @@ function drawOverview() {
       pools.length > 0 && h('a', { href: '#pools' }, h('b', null, number(jobs)), h('span', null, 'jobs running'))),
     deadlocks(3),
     failingJobs(3),
+    troubledQueues(3),
     drawCharts(),
     state.cluster?.servers?.length > 0 && !isDatabase(state.cluster) && drawServers(state.cluster),
     h('section', null, h('h2', null, 'Nodes'), drawNodes()),

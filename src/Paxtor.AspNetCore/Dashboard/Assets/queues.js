@@ -7,15 +7,18 @@ import { jobArguments } from './states.js';
 
 /**
  * @typedef {'ready' | 'blocked' | 'scheduled' | 'running' | 'failed'} JobState
- * @typedef {Record<JobState, number> & { name: string, isPaused: boolean, nodes: number,
- *   oldestAgeSeconds: number }} Queue
+ * @typedef {JobState | 'failing'} JobList A failing job recurs, and is also in the list of its state.
+ * @typedef {Record<JobList, number> & { name: string, isPaused: boolean, isFull: boolean, lacksWorkers: boolean,
+ *   nodes: number, oldestAgeSeconds: number }} Queue
  * @typedef {{ id: string, label: string, state: JobState | 'completed', isStopping: boolean, key?: string,
  *   schedule?: string, enqueuedAt: string, since?: string, nextAttemptAt?: string, attempts: number, node?: string,
- *   error?: string }} Job
+ *   error?: string, isFailing: boolean }} Job
  */
 
 /** @type {JobState[]} */
 const states = ['ready', 'blocked', 'scheduled', 'running', 'failed'];
+/** @type {JobList[]} */
+const lists = [...states, 'failing'];
 /** The server's limit. */
 const maxListed = 50;
 
@@ -34,13 +37,13 @@ export function drawQueues(query) {
   if (queues.length === 0)
     return [title, empty('No job queues', 'Add one with ', h('code', null, 'AddJobQueue<TJob, THandler>(name)'), '.')];
   const open = queues.find(({ name }) => name === query.get('queue'));
-  if (open) return drawQueue(open, states.find((one) => one === query.get('state')) ?? 'ready');
+  if (open) return drawQueue(open, lists.find((one) => one === query.get('state')) ?? 'ready');
 
   const columns = [['Queue'], ['Status'], ['Ready', 'number'], ['Blocked', 'number wide'], ['Scheduled', 'number wide'],
     ['Running', 'number wide'], ['Failed', 'number'], ['Oldest', 'number']];
   return [title, table('Queues', columns, queues.map((queue) => [
     queue.name,
-    h('a', { href: jobsLink(queue, states.find((one) => queue[one] > 0) ?? 'ready') }, h('code', null, queue.name)),
+    h('a', { href: jobsLink(queue, firstListOf(queue)) }, h('code', null, queue.name)),
     statusOf(queue),
     ...states.map((one) => queue[one] > 0
       && h('a', { href: jobsLink(queue, one), class: one === 'failed' && 'bad' }, number(queue[one]))),
@@ -48,19 +51,49 @@ export function drawQueues(query) {
   ]))];
 }
 
-/** @type {(queue: Queue, shown: JobState) => string} */
+/** @type {(queue: Queue, shown: JobList) => string} */
 const jobsLink = ({ name }, shown) => link('queues', { queue: name, state: shown });
+
+/** @param {Queue} queue */
+const firstListOf = (queue) => states.find((one) => queue[one] > 0) ?? 'ready';
 
 /** @param {Queue} queue */
 const oldestOf = ({ oldestAgeSeconds }) => oldestAgeSeconds > 0 && span(oldestAgeSeconds * 1000);
 
 /** @param {Queue} queue */
-function statusOf({ isPaused, nodes }) {
+function activityOf({ isPaused, isFull, nodes }) {
   if (nodes === 0) return h('span', { class: 'warn' }, isPaused ? 'Paused, no workers' : 'No workers');
-  return [isPaused ? h('span', { class: 'warn' }, 'Paused') : 'Active', ` on ${count(nodes, 'node')}`];
+  const running = isFull ? 'Workers' : 'Active';
+  return [isPaused ? h('span', { class: 'warn' }, 'Paused') : running, ` on ${count(nodes, 'node')}`];
 }
 
-/** @type {(queue: Queue, shown: JobState) => unknown[]} */
+/** @param {Queue} queue */
+const failingLink = (queue) =>
+  h('a', { href: jobsLink(queue, 'failing'), class: 'bad' }, `${count(queue.failing, 'recurring job')} failing`);
+
+/** @param {Queue} queue */
+const statusOf = (queue) => [
+  queue.isFull && [h('span', { class: 'bad' }, 'Full'), '. '],
+  activityOf(queue),
+  queue.failing > 0 && ['; ', failingLink(queue)],
+];
+
+/**
+ * Draws the overview's alert for the queues that are full, lack workers or have failing jobs.
+ * @param {number} most The number of queues to name.
+ */
+export function troubledQueues(most) {
+  /** @type {Queue[]} */
+  const all = state.queues ?? [];
+  const queues = all.filter((queue) => queue.isFull || queue.lacksWorkers || queue.failing > 0);
+  return queues.length > 0 && h('section', { class: 'alert', key: 'queues' },
+    h('h2', { class: 'bad' }, `${count(queues.length, 'queue')} with problems`),
+    h('ul', null, queues.slice(0, most).map((queue) => h('li', { key: queue.name },
+      h('a', { href: jobsLink(queue, firstListOf(queue)) }, h('code', null, queue.name)), ': ', statusOf(queue), '.'))),
+    queues.length > most && h('a', { href: '#queues' }, `${queues.length - most} more`));
+}
+
+/** @type {(queue: Queue, shown: JobList) => unknown[]} */
 function drawQueue(queue, shown) {
   const { name } = queue;
   const showsFailed = shown === 'failed' && queue.failed > 0;
@@ -89,7 +122,7 @@ async function readJobs() {
   draw();
 }
 
-/** @type {(queue: Queue, shown: JobState) => unknown} */
+/** @type {(queue: Queue, shown: JobList) => unknown} */
 function drawJobs(queue, shown) {
   const path = `api/queue?${new URLSearchParams({ key: queue.name, state: shown })}`;
   if (listing.path !== path) listing = { path };
@@ -105,15 +138,18 @@ function drawJobs(queue, shown) {
       job.id,
       h('a', { href: detailLink({ queued_: `${queue.name}/${job.id}` }) }, h('code', null, job.label)),
       job.key && h('code', null, job.key),
-      stateOf(job),
+      describe(job),
       job.attempts > 0 && number(job.attempts),
       job.error && h('code', { class: 'brief' }, job.error.split('\n')[0]),
     ])),
     jobs.length === maxListed && queue[shown] > maxListed && h('p', { class: 'more soft' },
-      `The first ${maxListed}. For more, run `, h('code', null, `paxtor queues jobs ${queue.name}`), ' with ',
-      h('code', null, '--limit'), '.'),
+      `The first ${maxListed}. For more, run `, h('code', null, `paxtor queues jobs ${queue.name} --state ${shown}`),
+      ' with ', h('code', null, '--limit'), '.'),
   ];
 }
+
+/** @param {Job} job */
+const describe = (job) => [job.isFailing && [h('span', { class: 'bad' }, 'Failing'), '. '], stateOf(job)];
 
 /** @param {Job} job */
 function stateOf({ state: current, isStopping, since, nextAttemptAt }) {
@@ -134,7 +170,7 @@ export function queuedJobDetail(path, job, reading) {
   const [queue] = path.split('/');
   const hasEnded = job.state === 'failed' || job.state === 'completed';
   return [
-    facts(['State', stateOf(job)], ['Key', job.key && h('code', null, job.key)], ['Schedule', job.schedule],
+    facts(['State', describe(job)], ['Key', job.key && h('code', null, job.key)], ['Schedule', job.schedule],
       ['Enqueued', [ago(job.enqueuedAt), ' ago']], ['Attempts', number(job.attempts)], ['Node', nodeLink(job.node)]),
     buttons(
       job.state === 'failed' && button('member', 'Retry', retry(queue, job)),

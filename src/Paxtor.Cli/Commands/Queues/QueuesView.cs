@@ -11,11 +11,13 @@ internal static class QueuesView
         {
             queue.Name,
             Paused = queue.IsPaused,
+            Full = queue.IsFull,
             queue.Ready,
             queue.Blocked,
             queue.Scheduled,
             queue.Running,
             queue.Failed,
+            queue.Failing,
             OldestAgeSeconds = queue.OldestAge.TotalSeconds,
             queue.Nodes,
             queue.BacklogBytes,
@@ -29,6 +31,7 @@ internal static class QueuesView
             job.Id,
             State = Word(job.State),
             Stopping = job.IsStopping,
+            Failing = job.IsFailing,
             job.Key,
             Schedule = job.Schedule?.ToString(),
             job.EnqueuedAt,
@@ -47,6 +50,13 @@ internal static class QueuesView
             ["QUEUE", "STATUS", "READY", "BLOCKED", "SCHEDULED", "RUNNING", "FAILED", "OLDEST", "NODES"],
             .. queues.Select(Row),
         ]);
+
+    /// <summary>Prints a line for each queue that needs an operator.</summary>
+    public static void PrintProblems(IEnumerable<JobQueueInfo> queues)
+    {
+        foreach (JobQueueInfo queue in queues.Where(static q => q.IsFull || q.LacksWorkers || q.Failing > 0))
+            Output.Line($"Queue {queue.Name}: {Status(queue)}. For details: paxtor queues");
+    }
 
     public static void PrintJobs(IEnumerable<QueuedJob> jobs) =>
         Output.Table([
@@ -91,9 +101,7 @@ internal static class QueuesView
     private static string[] Row(JobQueueInfo queue) =>
         [
             queue.Name,
-            queue.IsPaused ? "paused"
-            : queue.Nodes == 0 ? "no workers"
-            : "active",
+            Status(queue),
             $"{queue.Ready}",
             $"{queue.Blocked}",
             $"{queue.Scheduled}",
@@ -109,7 +117,28 @@ internal static class QueuesView
         return [job.Id, State(job), Time(job), job.Key ?? "", $"{job.Attempts}", job.Node ?? "", error];
     }
 
-    private static string State(QueuedJob job) => job.IsStopping ? "told to stop, still running" : Word(job.State);
+    private static string Status(JobQueueInfo queue)
+    {
+        List<string> parts = [];
+        if (queue.IsFull)
+            parts.Add("full");
+        if (queue.IsPaused)
+            parts.Add("paused");
+        else if (queue.Nodes == 0)
+            parts.Add("no workers");
+        if (parts.Count == 0)
+            parts.Add("active");
+        if (queue.Failing > 0)
+            parts.Add($"{queue.Failing} failing");
+        return string.Join(", ", parts);
+    }
+
+    private static string State(QueuedJob job)
+    {
+        if (job.IsStopping)
+            return "told to stop, still running";
+        return job.IsFailing ? $"{Word(job.State)}, failing" : Word(job.State);
+    }
 
     private static string Time(QueuedJob job)
     {

@@ -356,6 +356,11 @@ internal sealed class StoreShares(StoreStateMachine machine, long storeBytesMax)
     /// <summary>Returns the maximum size of the store for a request that claims a name.</summary>
     public static long OfNames(long storeBytesMax) => storeBytesMax / 4 * 3;
 
+    /// <summary>Whether a store has reached <see cref="NewJobs"/>, given what a voter's status tells.</summary>
+    /// <remarks>Its last percent counts as full, since a store that refuses a job stays just below the limit.</remarks>
+    public static bool RefusesJobs(long storedBytes, long nameBytesMax) =>
+        nameBytesMax > 0 && storedBytes >= nameBytesMax / 2 * 0.99;
+
     /// <summary>
     /// Returns the maximum size of the store for a request to be accepted; <see cref="long.MaxValue"/> if it puts
     /// nothing.

@@ -423,6 +423,67 @@ tests:
         eval_time: 20m
         exp_samples: []
 
+  - name: A queue is full now and then
+    interval: 1m
+    input_series:
+      - series: paxtor_queue_full{paxtor_queue_name="q"}
+        values: 0 0 1 0 0 1 0x10
+    promql_expr_test:
+      - expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 1m
+        exp_samples: []
+      - expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples:
+          - { value: 1, labels: '{alertname="PaxtorQueueFull", paxtor_queue_name="q"}' }
+      - expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples: []
+
+  - name: Queues without workers fire if they have work, and not during a restart
+    interval: 1m
+    input_series:
+      - series: paxtor_queue_nodes{paxtor_queue_name="waiting"}
+        values: 1 0 0 1 0x8
+      - series: paxtor_queue_oldest_age_seconds{paxtor_queue_name="waiting"}
+        values: 1+60x12
+      - series: paxtor_queue_nodes{paxtor_queue_name="orphaned"}
+        values: 1x3 0x8
+      - series: paxtor_queue_jobs{paxtor_queue_name="orphaned", paxtor_queue_state="running"}
+        values: 1x12
+      - series: paxtor_queue_nodes{paxtor_queue_name="idle"}
+        values: 0x12
+      - series: paxtor_queue_oldest_age_seconds{paxtor_queue_name="idle"}
+        values: 0x12
+      - series: paxtor_queue_jobs{paxtor_queue_name="idle", paxtor_queue_state="scheduled"}
+        values: 5x12
+    promql_expr_test:
+      - expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples: []
+      - expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - { value: 1, labels: '{alertname="PaxtorQueueWithoutWorkers", paxtor_queue_name="waiting"}' }
+          - { value: 1, labels: '{alertname="PaxtorQueueWithoutWorkers", paxtor_queue_name="orphaned"}' }
+
+  - name: A recurring job fires until it completes, but not if an early retry does
+    interval: 1m
+    input_series:
+      - series: paxtor_queue_failing{paxtor_queue_name="q"}
+        values: 0 1x3 0 1x20 0x2
+    promql_expr_test:
+      - expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 18m
+        exp_samples: []
+      - expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples:
+          - { value: 1, labels: '{alertname="PaxtorRecurringJobFails", paxtor_queue_name="q"}' }
+      - expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 28m
+        exp_samples: []
+
   - name: A permanent actor keeps failing
     interval: 1m
     input_series:

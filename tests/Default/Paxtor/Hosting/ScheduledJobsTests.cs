@@ -83,6 +83,10 @@ public sealed class ScheduledJobsTests : IAsyncDisposable
             await ErrorOfAsync<Wrapping>()
         );
 
+    [Fact]
+    public async Task LongMessage_LeavesRoomForItsCause() =>
+        Assert.EndsWith("x… ---> IOException: No paper.", await ErrorOfAsync<Verbose>(), StringComparison.Ordinal);
+
     [Theory]
     [InlineData(ScheduledJobOutcome.Failed)]
     [InlineData(ScheduledJobOutcome.Cancelled)]
@@ -268,6 +272,12 @@ public sealed class ScheduledJobsTests : IAsyncDisposable
     {
         protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
             throw new InvalidOperationException("See inside.", new IOException("No paper."));
+    }
+
+    private sealed class Verbose : BackgroundService
+    {
+        protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
+            throw new InvalidOperationException(new string('x', 1000), new IOException("No paper."));
     }
 
     private sealed class Download : BackgroundService

@@ -105,6 +105,22 @@ public sealed class QueueTests(Site site)
         Assert.Equal((false, 59, 0), (left.IsPaused, left.Ready, left.Failed));
     }
 
+    [Fact]
+    public async Task FailingRecurringJob_ShowsOnTheOverview_AndInItsOwnList()
+    {
+        await EnqueueAsync("mail", "weekly", new() { Id = "digest", Schedule = Schedule.Every(TimeSpan.FromDays(7)) });
+        await Queues.RetryAsync("mail", "digest");
+        await site.VisitAsync("", async page =>
+        {
+            ILocator failing = page.GetByRole(AriaRole.Link, new() { Name = "1 recurring job failing" });
+            await Assertions.Expect(failing).ToBeVisibleAsync();
+            await AccessibilityTests.CheckAsync(page);
+            await failing.ClickAsync();
+            await Assertions.Expect(Row(page, "digest")).ToContainTextAsync(new Regex(@"Failing\. Due .*IOException"));
+        });
+        await Queues.DeleteAsync("mail", "digest");
+    }
+
     private static ILocator Row(IPage page, string text) =>
         page.GetByRole(AriaRole.Row).Filter(new() { HasText = text });
 

@@ -34,6 +34,7 @@ public sealed class FullStoreTests
         QueueClient client = new(queue, TimeSpan.FromMinutes(1));
         NewJob job = NewJob.Create(new byte[100], new EnqueueOptions(), Node.Clock.GetUtcNow());
         int jobs = 0;
+        Assert.False(queue.Node.StoreRefusesJobs);
         Exception full = Assert.Throws<LimitReachedException>(() =>
         {
             for (; jobs < 1000; jobs++)
@@ -41,6 +42,7 @@ public sealed class FullStoreTests
         });
         Assert.Contains("Let the queues drain", full.Message);
         Assert.InRange(jobs, 100, 300);
+        Assert.True(cluster.Simulation.RunUntil(() => queue.Node.StoreRefusesJobs, TimeSpan.FromMinutes(1)));
         Save(0);
         if (statesFillTheRest)
             Assert.Throws<InvalidStoreRequestException>(() => Enumerable.Range(1, 100).ToList().ForEach(Save));
