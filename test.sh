@@ -66,15 +66,15 @@ done
 # has NAME TRAIT: whether the program has tests with that value of the trait "Run".
 has() { [ -n "${project[$1]}" ] && grep -rqF --include='*.[cf]s' "\"Run\", \"$2\"" "${project[$1]%/*}"; }
 
-# A name is a program, or else a folder in programs, which stands for the namespaces of its files.
+# A name is a program, or else a folder up to three levels deep in programs, which stands for the namespaces of its files.
 declare -A whole=() namespaces=()
 for word in "${wanted[@]}"; do
     word=${word#[Pp]axtor.} found=
     for name in "${names[@]}"; do [ "${name,,}" != "${word,,}" ] || whole[$name]=yes found=yes; done
     [ -z "$found" ] || continue
-    for folder in tests/{Default,Full}/*/[A-Z]*/; do
-        [[ ${folder,,} == */"${word,,}"/ ]] || continue
-        name=$(basename "$(dirname "$folder")") found=yes
+    for folder in tests/{Default,Full}/*/{,[A-Z]*/,[A-Z]*/[A-Z]*/}[A-Z]*/; do
+        [[ ${folder,,} == */"${word,,}"/ && $folder != */bin/* && $folder != */obj/* ]] || continue
+        name=$(cut -d / -f 3 <<<"$folder") found=yes
         namespaces[$name]+=$(grep -rhoE --include='*.cs' '^namespace [^; ]+' "$folder" | sort -u | sed 's/^/ -/')
     done
     [ -n "$found" ] || { echo "There are no tests named '$word'. Choose a folder in, or one of: ${names[*]}"; exit 64; }
