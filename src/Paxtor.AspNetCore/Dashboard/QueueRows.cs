@@ -69,11 +69,7 @@ internal sealed record QueuedJobRow(
         IAsyncEnumerable<QueuedJob> jobs = string.Equals(state, "failing", StringComparison.OrdinalIgnoreCase)
             ? queues.ListFailingJobsAsync(queue, cancellationToken)
             : queues.ListJobsAsync(queue, ParseState(state), cancellationToken);
-        return await jobs
-            .Take(MaxListed)
-            .Select(Of)
-            .ToArrayAsync(cancellationToken)
-            .ConfigureAwait(false);
+        return await jobs.Take(MaxListed).Select(Of).ToArrayAsync(cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Reads the job with the path <c>QUEUE/ID</c>. Null if there is none.</summary>

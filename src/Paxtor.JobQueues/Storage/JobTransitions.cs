@@ -141,12 +141,7 @@ internal static class JobTransitions
     {
         if (job is null || job.Stage is JobStage.Failed or JobStage.Completed || job.Stop == JobStop.Delete)
             return job;
-        return job.Stage == JobStage.Running
-            ? job with
-            {
-                Stop = JobStop.Cancel,
-            }
-            : GiveUp(MarkCancelled(job), moment);
+        return job.Stage == JobStage.Running ? job with { Stop = JobStop.Cancel } : GiveUp(MarkCancelled(job), moment);
     }
 
     /// <summary>Removes a job that has been in the failed list for the given time.</summary>

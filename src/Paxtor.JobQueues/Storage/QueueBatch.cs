@@ -62,7 +62,12 @@ internal sealed class QueueBatch(QueueStore queue, Session session, BatchReads r
     {
         (QueueCounts counts, long revision) = queue.Head.GetCounter(counterKey);
         counter = (counterKey, counts + edit.Growth);
-        List<Operation> operations = [.. edit.Operations, Operation.Put(counterKey, counter.Counts.Encode()), commitNumber];
+        List<Operation> operations =
+        [
+            .. edit.Operations,
+            Operation.Put(counterKey, counter.Counts.Encode()),
+            commitNumber,
+        ];
         // The lease tells this node's watch that the signal is its own, and keeps the key out of backups.
         if (signal != QueueSignal.None)
             operations.Add(Operation.Put(queue.Keys.Signal, signal.Encode(), session.Lease));

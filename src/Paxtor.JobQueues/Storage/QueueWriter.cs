@@ -101,7 +101,8 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey keyPrefix)
                     e is PermissionDeniedException ? StoreErrors.ToPublic(e) : new LimitReachedException(e.Message)
                 );
             }
-            catch (InvalidStoreRequestException) when (changes[0].BacklogLimit is not null && !changes[0].FindsStoreFull)
+            catch (InvalidStoreRequestException)
+                when (changes[0].BacklogLimit is not null && !changes[0].FindsStoreFull)
             {
                 changes[0].FindsStoreFull = true; // A full store takes the end of an attempt only with a short error.
             }

@@ -34,10 +34,11 @@ internal sealed class ArgumentReader<TJob>(PaxtorNode node, string queue, ILogge
 
     private TJob? Deserialize(byte[] arguments)
     {
-        if (node.Serializer is not IJsonSerializer json)
+        JsonStateReader? json = node.JsonReader;
+        if (json is null)
             return node.Serializer.Deserialize<TJob>(arguments);
         UnreadMembers unread = new();
-        TJob? job = json.States.ReadStrictly<TJob>(arguments, unread);
+        TJob? job = json.ReadStrictly<TJob>(arguments, unread);
         if (unread.Rests.Count > 0 || unread.SkippedNames.Count > 0)
             Report(unread);
         return job;

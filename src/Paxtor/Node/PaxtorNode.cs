@@ -9,6 +9,7 @@ using Paxtor.Loop;
 using Paxtor.Names;
 using Paxtor.Node;
 using Paxtor.Processes;
+using Paxtor.Serialization;
 using Paxtor.Store;
 using Paxtor.Transport;
 
@@ -253,6 +254,9 @@ public sealed class PaxtorNode : IAsyncDisposable
     internal NodeRuntime? Runtime => Volatile.Read(ref runtime);
 
     internal IPayloadSerializer Serializer => settings.Declarations.Serializer;
+
+    /// <inheritdoc cref="ProcessDeclarations.JsonReader"/>
+    internal JsonStateReader? JsonReader => settings.Declarations.JsonReader;
 
     /// <summary>The node's clock, also before its start.</summary>
     internal TimeProvider Time => Runtime?.Loop.Time ?? settings.Engine?.Time ?? TimeProvider.System;

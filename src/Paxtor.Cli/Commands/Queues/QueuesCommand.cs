@@ -95,7 +95,9 @@ internal static class QueuesCommand
             if (wanted == Failing)
                 await AddAsync(Failing, queues.ListFailingJobsAsync(queue.Name, call.Stop)).ConfigureAwait(false);
             if (queue.Failing > 0 && wanted is (null or "failed"))
-                Output.Warn($"recurring jobs are failing. To list them: paxtor queues jobs {queue.Name} --state failing");
+                Output.Warn(
+                    $"recurring jobs are failing. To list them: paxtor queues jobs {queue.Name} --state failing"
+                );
             if (call.Get(json))
                 Output.Json(jobs.Select(QueuesView.Json));
             else if (jobs.Count > 0)

@@ -357,9 +357,9 @@ internal sealed class StoreShares(StoreStateMachine machine, long storeBytesMax)
     public static long OfNames(long storeBytesMax) => storeBytesMax / 4 * 3;
 
     /// <summary>Whether a store has reached <see cref="NewJobs"/>, given what a voter's status tells.</summary>
-    /// <remarks>Its last percent counts as full, since a store that refuses a job stays just below the limit.</remarks>
+    /// <remarks>Its last 2% count as full, since a store that refuses a job stays just below the limit.</remarks>
     public static bool RefusesJobs(long storedBytes, long nameBytesMax) =>
-        nameBytesMax > 0 && storedBytes >= nameBytesMax / 2 * 0.99;
+        nameBytesMax > 0 && storedBytes >= nameBytesMax / 2 * 0.98;
 
     /// <summary>
     /// Returns the maximum size of the store for a request to be accepted; <see cref="long.MaxValue"/> if it puts

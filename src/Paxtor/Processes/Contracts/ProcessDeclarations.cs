@@ -5,6 +5,7 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Wire;
+using Paxtor.Serialization;
 using Paxtor.State;
 using Paxtor.Trimming;
 
@@ -81,6 +82,9 @@ internal sealed class ProcessDeclarations
     /// <see cref="PayloadReader"/> of the node uses it.
     /// </summary>
     public IPayloadSerializer Serializer { get; }
+
+    /// <summary>Tells what a type does not read of stored JSON. Null with a custom serializer.</summary>
+    public JsonStateReader? JsonReader => (plainSerializer as IJsonSerializer)?.States;
 
     public IEnumerable<ProcessDeclaration> All => byType.Values;
 

@@ -36,7 +36,8 @@ public sealed class QueueStatusTests
             .Of(single.Node)
             .ChangeAsync(
                 "reports",
-                static client => client.ChangeAsync("broken", static (job, _) => job! with { Error = "No paper" }, default),
+                static client =>
+                    client.ChangeAsync("broken", static (job, _) => job! with { Error = "No paper" }, default),
                 default
             );
 

@@ -26,7 +26,15 @@ public sealed class FailingJobTests : QueueCluster
         }
 
         await Queues.CancelAsync(Name, "a");
-        await AddAsync("a", options: new() { Id = "a", Schedule = Hourly, Replace = true });
+        await AddAsync(
+            "a",
+            options: new()
+            {
+                Id = "a",
+                Schedule = Hourly,
+                Replace = true,
+            }
+        );
         Assert.Contains("broken", (await JobAsync("a")).Error);
         await Queues.RetryAsync(Name, "a");
         Run run = await NextAsync("a");
@@ -88,7 +96,9 @@ public sealed class FailingJobTests : QueueCluster
                 async queue =>
                 {
                     StoredJob job = (await queue.ReadJobsAsync([id]))[0].Job! with { Error = error };
-                    return await queue.Store.CommitAsync(Transaction.Of(Operation.Put(queue.Keys.Job(id), job.Encode())));
+                    return await queue.Store.CommitAsync(
+                        Transaction.Of(Operation.Put(queue.Keys.Job(id), job.Encode()))
+                    );
                 },
                 default
             );

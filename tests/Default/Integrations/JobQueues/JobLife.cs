@@ -181,7 +181,10 @@ internal sealed class JobLife(Random random, HashSet<string> seen)
         }
         else if (end == AttemptEnd.ShutDown)
         {
-            Assert.Equal((JobStage.Ready, running.Attempts - 1, running.Error), (job?.Stage, job?.Attempts, job?.Error));
+            Assert.Equal(
+                (JobStage.Ready, running.Attempts - 1, running.Error),
+                (job?.Stage, job?.Attempts, job?.Error)
+            );
             seen.Add("shut down");
         }
         else

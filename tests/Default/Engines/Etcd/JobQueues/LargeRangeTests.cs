@@ -22,8 +22,13 @@ public sealed class LargeRangeTests(OneMember cluster)
             long counted = 0;
             for (int first = 0; first < Keys; first += Page)
             {
-                OperationResult page = (await store.CommitAsync(Transaction.Of(QueueStore.First(rest, Page)))).Results[0];
-                Assert.Equal(Enumerable.Range(first, Page).Select(i => Key("ready/", i)), page.Items.Select(i => i.Key));
+                OperationResult page = (await store.CommitAsync(Transaction.Of(QueueStore.First(rest, Page)))).Results[
+                    0
+                ];
+                Assert.Equal(
+                    Enumerable.Range(first, Page).Select(i => Key("ready/", i)),
+                    page.Items.Select(i => i.Key)
+                );
                 counted += page.Count;
                 rest = KeyRange.Between(page.Items[^1].Key.Append([0]), rest.End);
             }
@@ -92,6 +97,8 @@ public sealed class LargeRangeTests(OneMember cluster)
     private static async Task PutAsync(EtcdStore store, string prefix, IEnumerable<int> numbers)
     {
         foreach (int[] chunk in numbers.Chunk(store.Limits.MaxOperations))
-            await store.CommitAsync(Transaction.Of([.. chunk.Select(i => Operation.Put(Key(prefix, i), "v"u8.ToArray()))]));
+            await store.CommitAsync(
+                Transaction.Of([.. chunk.Select(i => Operation.Put(Key(prefix, i), "v"u8.ToArray()))])
+            );
     }
 }
