@@ -10,6 +10,8 @@ namespace Paxtor.Bench.Queues;
 /// </summary>
 internal sealed class QueueSuite : ISuite
 {
+    private const int MaxEtcdBacklog = 150_000;
+
     private static readonly PeerProject PeerProgram = new("bench/Queues", "QueuePeers", "The other queues");
     private static readonly string[] UsualParts = ["drain", "flow", "latency", "keys", "locks"];
     private static readonly Part[] AllParts =
@@ -20,7 +22,7 @@ internal sealed class QueueSuite : ISuite
         new("keys", static s => !s.IsPeer, static m => m.KeysAsync()),
         new("locks", static s => !s.IsPeer, static m => m.LocksAsync()),
         new("transaction", static s => s == QueueSystem.Postgres, static m => m.TransactionAsync()),
-        new("backlog", static s => s == QueueSystem.Postgres, static m => m.BacklogAsync()),
+        new("backlog", static s => s == QueueSystem.Postgres || s == QueueSystem.Etcd, static m => m.BacklogAsync()),
     ];
 
     public string Name => "queue";
@@ -48,6 +50,8 @@ internal sealed class QueueSuite : ISuite
         );
         if (options.Backlog <= QueueMeasures.SmallBacklog)
             throw new UsageException($"--backlog must exceed {QueueMeasures.SmallBacklog}, which it is compared with.");
+        if (IsChosen("backlog", options) && IsChosen(QueueSystem.Etcd, options) && options.Backlog > MaxEtcdBacklog)
+            throw new UsageException($"A queue on etcd holds fewer jobs: add --backlog {MaxEtcdBacklog}.");
         RequirePart("--backlog", "backlog");
         RequirePart("--hold", "transaction");
 

@@ -52,6 +52,9 @@ internal sealed class QueueTargets(IReadOnlyList<QueueRow> rows)
         yield return AtLeast(1 / Factor, Ours(QueueRow.BacklogRate(large)), Ours(QueueRow.BacklogRate(Small)));
         yield return AtMost(Factor, Ours(QueueRow.BacklogMemory(large)), Ours(QueueRow.BacklogMemory(Small)));
         yield return AtMost(Factor, Ours(QueueRow.BacklogHeap(large)), Ours(QueueRow.BacklogHeap(Small)));
+        yield return AtLeast(1 / 1.5, OnEtcd(QueueRow.BacklogRate(large)), OnEtcd(QueueRow.BacklogRate(Small)));
+
+        QueueRow? OnEtcd(string what) => Find(what, QueueSystem.Etcd);
 
         QueueRow? Ours(string what) => Find(what, QueueSystem.Postgres);
     }
