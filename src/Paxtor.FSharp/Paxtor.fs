@@ -180,7 +180,10 @@ module Paxtor =
     /// Calls an actor, and returns errors as values: <c>Paxtor.attempt (fun () -&gt; cart.Add item)</c>.
     /// </summary>
     /// <param name="call">The call.</param>
-    /// <remarks>Cancellation and programming errors, such as an invalid contract, are still thrown.</remarks>
+    /// <remarks>
+    /// Cancellation and programming errors, such as an invalid contract, are still thrown. Do not use it to enqueue a
+    /// job: it would report an unknown outcome as <c>NotHandled</c>.
+    /// </remarks>
     let attempt (call: unit -> Task<'Answer>) : Task<Result<'Answer, CallError>> =
         task {
             try

@@ -7,7 +7,9 @@ internal static class CommandTree
 {
     public static RootCommand Create()
     {
-        RootCommand root = new("Paxtor: distributed locks, virtual actors, leader election and worker pools.")
+        RootCommand root = new(
+            "Paxtor: distributed locks, virtual actors, leader election, job queues and worker pools."
+        )
         {
             NodeCommand.Create(),
             LockCommand.Create(),

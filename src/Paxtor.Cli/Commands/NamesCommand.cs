@@ -27,7 +27,7 @@ internal static class NamesCommand
         The node stays in the cluster, but accepts no new actors until it restarts or you run 'paxtor names take NODE'.
         Calls wait while their actor moves, and are then answered. An actor that is not idle within 5 s is asked to
         exit: its current handler may finish, but is cancelled after 30 s. Queued one-way messages follow the actor,
-        unless they were sent to its pid.
+        unless they were sent to its pid. The node keeps its locks and singletons, and still takes queued jobs.
 
         Requires the operator role.
 

@@ -16,7 +16,7 @@ internal static class SecretCommand
         cluster need the same secret.
 
         With --role and --from, derives a restricted credential from an existing secret. A viewer has read-only access.
-        A member can use locks and actors, but cannot be a voter. Voters need the secret itself.
+        A member can use locks, actors and job queues, but cannot be a voter. Voters need the secret itself.
 
         Exit codes: 0 created; 64 usage error; 74 the file already exists or cannot be written; 78 --from cannot be
         used: other users can read the file, or no credential can be derived from it.
@@ -50,7 +50,7 @@ internal static class SecretCommand
         };
         Option<string[]> prefixes = new("--key-prefix")
         {
-            Description = "Restricts a member to locks and actors whose key starts with this text. Can be repeated.",
+            Description = "Restricts a member to the keys and queue names that start with this text. Can be repeated.",
             HelpName = "text",
         };
         Command make = new("new", Description) { file, role, from, prefixes, json };

@@ -32,7 +32,7 @@ internal static class TokensCommand
         Ensures that all future fencing tokens are greater than a given number.
 
         If they already are, nothing changes. Otherwise all sessions in the cluster are revoked: the nodes lose their
-        locks and actors, and are notified. The command is idempotent.
+        locks and actors, and are notified. Running queued jobs are cancelled and retried. The command is idempotent.
 
         Exit codes: 0 tokens are greater than the number; 64 usage error; 69 no quorum, or it was lost during the
         change; 77 the operator role is required; 78 invalid configuration.

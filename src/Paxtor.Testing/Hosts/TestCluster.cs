@@ -158,8 +158,8 @@ public sealed class TestCluster : IAsyncDisposable
     }
 
     /// <summary>
-    /// Advances the clock on all nodes, triggering the timers, scheduled jobs, reminders, idle deactivations and
-    /// timeouts that become due. No session expires.
+    /// Advances the clock on all nodes, triggering the timers, scheduled and queued jobs, reminders, idle deactivations
+    /// and timeouts that become due. No session expires.
     /// </summary>
     /// <param name="span">The time to skip: zero or more, and at most 10,000 days over all calls.</param>
     /// <returns>

@@ -7,10 +7,10 @@ namespace Paxtor.Transport;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public enum AccessRole
 {
-    /// <summary>Has read-only access to the cluster's status, locks, actors and states.</summary>
+    /// <summary>Has read-only access to the cluster's status, locks, actors, states and queued jobs.</summary>
     Viewer = 1,
 
-    /// <summary>Can use locks, actors and singletons, but cannot vote.</summary>
+    /// <summary>Can use locks, actors, singletons and job queues, but cannot vote.</summary>
     Member = 2,
 
     /// <summary>Has full access, including voting and raising fencing tokens.</summary>
@@ -23,8 +23,8 @@ public enum AccessRole
 /// sends. PostgreSQL and etcd do not enforce them. A member cannot acquire or release a lock for another node, but it
 /// can take over another node's virtual actor, because that is how actors move during a graceful shutdown.</para>
 /// <para>For a tuple key, the first part must match a prefix. Prefixes also limit which scheduled jobs a member can
-/// control. They do not limit reads, starting actors without a key, or calls by pid. Virtual actors with other keys are
-/// activated on other nodes.</para>
+/// control, and by their names which job queues it can change or work on. They do not limit reads, starting actors
+/// without a key, or calls by pid. Virtual actors with other keys are activated on other nodes.</para>
 /// </remarks>
 /// <param name="Role">The role.</param>
 /// <param name="KeyPrefixes">

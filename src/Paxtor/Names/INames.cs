@@ -165,7 +165,9 @@ public interface INames
     /// <param name="key">The actor's key within its class.</param>
     /// <param name="cancellationToken">Cancels the wait, but not a removal that was already requested.</param>
     /// <returns>False if there is no permanent actor with this key.</returns>
-    /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
+    /// <exception cref="QuorumUnavailableException">
+    /// There is no quorum. The actor may have been removed, and the call is safe to retry.
+    /// </exception>
     Task<bool> RemoveAsync<TContract>(LockKey key, CancellationToken cancellationToken = default)
         where TContract : class =>
         RemoveAsync(KeyOf(Name<TContract>(key), "RemoveAsync<TContract>"), cancellationToken);
@@ -226,7 +228,9 @@ public interface INames
     /// <param name="key">The actor's full key.</param>
     /// <param name="cancellationToken">Cancels the wait, but not a removal that was already requested.</param>
     /// <returns>False if there is no permanent actor with this key.</returns>
-    /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
+    /// <exception cref="QuorumUnavailableException">
+    /// There is no quorum. The actor may have been removed, and the call is safe to retry.
+    /// </exception>
     Task<bool> RemoveAsync(LockKey key, CancellationToken cancellationToken = default);
 
     /// <summary>Lists the cluster's active and permanent virtual actors, in no particular order.</summary>

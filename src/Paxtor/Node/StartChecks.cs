@@ -105,9 +105,9 @@ internal static partial class StartChecks
     [LoggerMessage(
         EventId = 235,
         Level = LogLevel.Information,
-        Message = "Paxtor:OnLost is not set, so this process is terminated if an actor, singleton or job keeps running "
-            + "after an outage has cost the node its session. Set it to Fence to keep the process alive and rely on "
-            + "fencing tokens, or to FailFast to confirm this default."
+        Message = "Paxtor:OnLost is not set, so this process is terminated if an actor, singleton or scheduled job "
+            + "keeps running after an outage has cost the node its session. Set it to Fence to keep the process alive "
+            + "and rely on fencing tokens, as queued jobs always do, or to FailFast to confirm this default."
     )]
     private static partial void LogOnLost(ILogger logger);
 

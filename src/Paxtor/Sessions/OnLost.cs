@@ -12,7 +12,7 @@ public enum OnLost
     /// <summary>
     /// Also terminates the process if the owner does not stop in time, so that it never overlaps with its successor
     /// unless the process was paused. This is the default for singletons and virtual actors, unless
-    /// <see cref="PaxtorOptions.OnLost"/> changes it.
+    /// <see cref="PaxtorOptions.OnLost"/> changes it. It is not available for the jobs of a queue.
     /// </summary>
     /// <remarks>
     /// <para>After <see cref="LockHandle.Lost"/> is cancelled, the owner has <see cref="PaxtorOptions.SessionGrace"/>

@@ -7,7 +7,7 @@ using Paxtor.Store;
 
 namespace Paxtor;
 
-/// <summary>Defines when a reminder or scheduled job is due.</summary>
+/// <summary>Defines when a reminder, scheduled job or queued job is due.</summary>
 /// <remarks>
 /// Several missed due times result in one run, for the latest. Each due time is computed from the previous one, not
 /// from the completion of a run. A schedule is serializable, so it can be part of a message or a state.

@@ -18,7 +18,7 @@ internal static class SessionsCommand
         """;
 
     private const string EndDescription = """
-        Ends the session of a dead node, which frees its locks, singletons and actors at once.
+        Ends the session of a dead node, which frees its locks, singletons, actors and queued jobs at once.
 
         It first watches the session, and refuses if it is renewed. A paused or partitioned node looks dead too, and
         would run beside its successors: stop it first.

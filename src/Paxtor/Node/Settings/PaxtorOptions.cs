@@ -263,13 +263,14 @@ public sealed class PaxtorOptions
     public TimeSpan SessionMargin { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// What happens to actors, singletons and jobs that keep running after the session is lost, unless their own
-    /// options choose. The default, null, means <see cref="OnLost.FailFast"/>.
+    /// What happens to actors and singletons, including scheduled ones, that keep running after the session is lost,
+    /// unless their own options choose. The default, null, means <see cref="OnLost.FailFast"/>.
     /// </summary>
     /// <remarks>
     /// <para>With <see cref="OnLost.Fence"/>, an outage never terminates the process. In return, code that ignores its
     /// cancellation token can overlap with its successor: its saves of durable state are rejected, and its other writes
     /// need a fencing token. Locks have <see cref="LockOptions.OnLost"/>.</para>
+    /// <para>It does not apply to the jobs of a queue, which always behave as with <see cref="OnLost.Fence"/>.</para>
     /// <para>While it is null, a node with such owners logs the choice at startup, except in Development.</para>
     /// </remarks>
     public OnLost? OnLost { get; set; }

@@ -13,8 +13,8 @@ internal sealed partial class StarvationMonitor(EventLoop loop, ProcessScheduler
     : IThreadPoolWorkItem
 {
     public const string Problem =
-        "The thread pool is starved, so this node leaves new singletons, job runs and actors to other nodes. It keeps "
-        + "what it holds. Look for code that blocks pool threads, such as Task.Wait or Task.Result.";
+        "The thread pool is starved, so this node leaves new singletons, scheduled runs and actors to other nodes. It "
+        + "keeps what it holds. Look for code that blocks pool threads, such as Task.Wait or Task.Result.";
 
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(500);
 
