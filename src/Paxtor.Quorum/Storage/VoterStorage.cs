@@ -45,7 +45,8 @@ internal sealed class VoterStorage : IDisposable
     public required MemberKey Key { get; init; }
 
     /// <summary>
-    /// The recovered state; null if the voter was not <see cref="FormationState.Formed"/> when the storage was opened.
+    /// The recovered state; null if the voter was not <see cref="FormationState.Formed"/> when the storage was opened,
+    /// and after <see cref="TakeRecovered"/>.
     /// </summary>
     public RecoveredState? Recovered { get; private set; }
 
@@ -83,6 +84,17 @@ internal sealed class VoterStorage : IDisposable
 
     /// <summary>See <see cref="WriteAheadLog.Problem"/>. Null without a log.</summary>
     public Exception? LogProblem => log?.Problem;
+
+    /// <summary>
+    /// Returns <see cref="Recovered"/> and forgets it. Otherwise its snapshot and log segments, which can be twice the
+    /// size of the store, would stay in memory for as long as the voter runs.
+    /// </summary>
+    public RecoveredState? TakeRecovered()
+    {
+        RecoveredState? taken = Recovered;
+        Recovered = null;
+        return taken;
+    }
 
     /// <summary>
     /// Locks the directory, checks that it belongs to the configured node, and recovers its data. It reads everything

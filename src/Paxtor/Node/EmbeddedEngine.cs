@@ -350,7 +350,7 @@ internal sealed partial class EmbeddedEngine(
         return new QuorumVoter(
             options,
             opened.Identity,
-            opened.Recovered,
+            opened.TakeRecovered(),
             loop,
             nodeNetwork,
             events => worker = new LogThread(opened, events, logger),
