@@ -46,9 +46,9 @@ persistence:
 resources:
   requests:
     cpu: 500m # No limit: a throttled leader misses its heartbeats.
-    memory: 1Gi
+    memory: 1Gi # Enough for a store of 128 MiB. Raise it as the store grows, or the pod can be evicted.
   limits:
-    memory: 3Gi
+    memory: 3Gi # Enough for a full store. See "Memory of a voter" in docs/reference/limits.md before you lower it.
 
 # Each voter serves /metrics on port 4701.
 metrics:

@@ -117,7 +117,10 @@ internal sealed record QuorumVoterOptions
     /// <see cref="SnapshotBytesMax"/>, and no voter could continue. At most half of that, because proposed commands are
     /// added to the store later. Default 512 MiB.
     /// </summary>
-    public long StoreBytesMax { get; init; } = 512 << 20;
+    public long StoreBytesMax { get; init; } = DefaultStoreBytesMax;
+
+    /// <summary>The default of <see cref="StoreBytesMax"/>.</summary>
+    public const long DefaultStoreBytesMax = 512 << 20;
 
     /// <summary>The requests that peers may make if they are not operators. Default: only reads.</summary>
     public IStoreAccess Access { get; init; } = new OperatorsOnly();

@@ -51,8 +51,9 @@ internal sealed class LiveCheck(PaxtorNode node, bool isProduction = false) : IH
 /// <summary>
 /// Healthy while the node can own locks and names, because it has a quorum and a valid session. A voter must also hear
 /// the leader and have caught up. Otherwise a rolling update would go on to the next voter, and take the majority.
-/// Degraded while permanent names fail repeatedly, the thread pool is starved, the voter's disk is nearly full, a host
-/// of actors or a subscription cannot be reached, or the node's certificate expires soon.
+/// Degraded while permanent names fail repeatedly, the thread pool is starved, the voter's disk is nearly full or its
+/// store outgrows its memory, a host of actors or a subscription cannot be reached, or the node's certificate expires
+/// soon.
 /// </summary>
 internal sealed class ReadyCheck(PaxtorNode node) : IHealthCheck
 {
@@ -94,7 +95,9 @@ internal sealed class ReadyCheck(PaxtorNode node) : IHealthCheck
         // With a quorum, an external engine has a problem only if it rejects writes.
         string? rejected = node.Engine is null ? null : status.Problem;
         string? unreached = node.ReachProblem is { } text ? Node.LogLine.Show(text) : null;
-        return (starved ?? rejected ?? node.DiskProblem ?? unreached ?? node.SecurityProblem) is { } problem
+        // A slow disk must not hide the memory, since a store that grows quickly causes both.
+        string? voter = node.MemoryProblem is { } memory ? $"{memory} {node.DiskProblem}".TrimEnd() : node.DiskProblem;
+        return (starved ?? rejected ?? voter ?? unreached ?? node.SecurityProblem) is { } problem
             ? HealthCheckResult.Degraded(problem, exception: null, data)
             : HealthCheckResult.Healthy(
                 $"The Paxtor node {status.Name} has a quorum{(node.IsViewer ? "" : " and a session")}.",

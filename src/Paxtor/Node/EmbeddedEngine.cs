@@ -49,6 +49,9 @@ internal sealed partial class EmbeddedEngine(
     /// <summary>The voter. Null on a node that does not vote.</summary>
     public QuorumVoter? Voter { get; private set; }
 
+    /// <summary>Null without a data directory.</summary>
+    public VoterMemory? Memory { get; private init; }
+
     /// <summary>
     /// The bytes that are left on the disk for the voter. Null when there is no limit, or it is not known. Thread-safe.
     /// </summary>
@@ -63,6 +66,13 @@ internal sealed partial class EmbeddedEngine(
     {
         if (!settings.IsVoter)
             return new EmbeddedEngine(settings, null, failure, loggers);
+        VoterMemory? memory = settings.DataDirectory is null
+            ? null
+            : new VoterMemory(
+                settings.Options.HeapLimitBytes ?? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,
+                loggers.CreateLogger("Paxtor.Quorum")
+            );
+        memory?.ReportLimit(); // Before the recovery, which may already need more.
         try
         {
             IDisk disk = settings.DataDirectory is { } directory
@@ -78,7 +88,7 @@ internal sealed partial class EmbeddedEngine(
                 VoterIdentity.Configured(settings.Name, settings.Voters),
                 identity => RequireFounder(settings, identity)
             );
-            EmbeddedEngine engine = new(settings, opened, failure, loggers);
+            EmbeddedEngine engine = new(settings, opened, failure, loggers) { Memory = memory };
             if (settings.DataDirectory is { } own)
             {
                 KeepOthersOut(own, engine.logger);
@@ -163,6 +173,7 @@ internal sealed partial class EmbeddedEngine(
         )
         {
             OnVoterChanged = () => reporter?.Publish(),
+            OnStoreSize = (_, _) => Memory?.Check(LargestStore(), Voter!.Machine.KeyCount),
         };
         return store;
     }
@@ -357,6 +368,19 @@ internal sealed partial class EmbeddedEngine(
             this,
             logger
         );
+    }
+
+    /// <summary>A voter that is new or behind will receive the store of the others.</summary>
+    private long LargestStore()
+    {
+        long largest = 0;
+        foreach (VoterLink voter in store!.Voters)
+        {
+            if (voter is { IsConnected: true, IsForeign: false, Status.HasQuorum: true })
+                largest = Math.Max(largest, voter.Status.StoredBytes);
+        }
+
+        return largest;
     }
 
     private bool IsConfiguredButForeign(VoterLink voter) =>

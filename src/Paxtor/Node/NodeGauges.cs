@@ -81,6 +81,24 @@ internal static class NodeGauges
             "By",
             "Disk space available to the voter's data directory."
         );
+        Meter.Gauge(
+            "paxtor.quorum.memory.needed",
+            static () => Measure(static n => MemoryOf(n)?.NeededBytes),
+            "By",
+            "The heap that the voter can need for a store of the current size."
+        );
+        Meter.Gauge(
+            "paxtor.quorum.memory.limit",
+            static () => Measure(static n => MemoryOf(n)?.LimitBytes),
+            "By",
+            "The heap limit of the voter's process."
+        );
+        Meter.Gauge(
+            "paxtor.quorum.memory.low",
+            static () => Measure<int>(static n => MemoryOf(n) is { } memory ? (memory.IsLow ? 1 : 0) : null),
+            "{node}",
+            "1 while the store is about to outgrow the voter's memory, otherwise 0."
+        );
     }
 
     /// <summary>Adds a node to the metrics.</summary>
@@ -89,6 +107,8 @@ internal static class NodeGauges
 
     /// <summary>Removes a node that has stopped.</summary>
     public static void Remove(NodeRuntime node) => Nodes.TryRemove(node, out _);
+
+    private static VoterMemory? MemoryOf(NodeRuntime node) => (node.Engine as EmbeddedEngine)?.Memory;
 
     private static void Gauge(
         string name,

@@ -89,7 +89,7 @@ internal sealed class NodeServices
         Names = new(Store, Sessions, Members, Processes, Starvation, loggers.CreateLogger("Paxtor.Names"));
         Names.Host.Access = options.Access;
         Remoting.Activity = Activity = new ActivityExchange(Remoting, new(LockService, Processes.Metrics));
-        (store as QuorumStore)?.OnStoreSize = Names.Idle.OnStoreSize;
+        (store as QuorumStore)?.OnStoreSize += Names.Idle.OnStoreSize;
         Remoting.Commands = Commands = new NodeCommands(
             this,
             store.Loop,

@@ -127,6 +127,9 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// <summary>The problem with the free space on the voter's disk, or null.</summary>
     internal string? DiskProblem => Secrets.Redact((Runtime?.Engine as EmbeddedEngine)?.Voter?.DiskProblem);
 
+    /// <summary>The problem with the voter's memory, or null.</summary>
+    internal string? MemoryProblem => (Runtime?.Engine as EmbeddedEngine)?.Memory?.Problem;
+
     internal StarvationMonitor? Starvation => Runtime?.Services.Starvation;
 
     /// <summary>Whether other nodes will learn at once if this process ends without notice. Thread-safe.</summary>

@@ -111,6 +111,14 @@ groups:
           summary: Voter {{ $labels.paxtor_node_name }} has less than 1 GB of free disk space.
           runbook_url: docs/runbook.md#low-disk-space
 
+      - alert: PaxtorLowMemory
+        expr: paxtor_quorum_memory_low == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: The store is about to outgrow the memory of voter {{ $labels.paxtor_node_name }}.
+          runbook_url: docs/runbook.md#low-memory
+
   - name: paxtor-applications
     rules:
       # Not "> 3": "increase" extrapolates, so three faults count as slightly more.

@@ -139,6 +139,8 @@ public sealed class PaxtorOptions
     /// <para>Use a local disk with room for 1 GiB plus five times the size of the store. A new voter preallocates two
     /// log files of 64 MiB and a reserve of 8 MiB; on a smaller disk it takes less, but allow at least 16 MiB. In
     /// Development, which a program without a host selects with <c>DOTNET_ENVIRONMENT</c>, they have 2 MiB.</para>
+    /// <para>A voter needs a heap of at least 256 MiB plus four times the size of the store. It logs a warning, and its
+    /// readiness check is degraded, before the store outgrows its heap limit.</para>
     /// <para>If a majority of the disks is full and the store outgrows those files, new locks and actors are rejected.
     /// Held locks remain, and the cluster recovers within a minute after space is freed.</para>
     /// </remarks>
@@ -188,6 +190,9 @@ public sealed class PaxtorOptions
     /// The number of log entries after which a voter takes a snapshot. Set by tests that need many snapshots.
     /// </summary>
     internal int SnapshotEntries { get; set; } = QuorumVoterOptions.DefaultSnapshotEntries;
+
+    /// <summary>The heap limit that a voter assumes; null for that of the process. Set by tests.</summary>
+    internal long? HeapLimitBytes { get; set; }
 
     /// <summary>Whether the node behaves as on a platform without TLS 1.3. Set by tests.</summary>
     internal bool LacksTls13 { get; set; }

@@ -357,6 +357,22 @@ tests:
         exp_samples:
           - { value: 1, labels: '{alertname="PaxtorLowDiskSpace", paxtor_cluster_name="c", paxtor_node_name="n1"}' }
 
+  - name: The store stays too large for the memory of one voter
+    interval: 1m
+    input_series:
+      - series: paxtor_quorum_memory_low{paxtor_cluster_name="c", paxtor_node_name="n1"}
+        values: 0 1 0 1x3
+      - series: paxtor_quorum_memory_low{paxtor_cluster_name="c", paxtor_node_name="n2"}
+        values: 0x6
+    promql_expr_test:
+      - expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 1m
+        exp_samples: []
+      - expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - { value: 1, labels: '{alertname="PaxtorLowMemory", paxtor_cluster_name="c", paxtor_node_name="n1"}' }
+
   - name: The faults of a singleton add up over the nodes, and three are too few
     interval: 1m
     input_series:
