@@ -29,7 +29,7 @@ public sealed class StateAccessTests
                     queue.Queue,
                     queue.Signal,
                     queue.Job("a/b"),
-                    queue.Gate("invoices"),
+                    queue.Admitted("invoices"),
                 ]
         )
         {
