@@ -2,9 +2,11 @@ namespace Paxtor.JobQueues;
 
 /// <summary>Inspects and controls all job queues of a cluster, from any node. Thread-safe.</summary>
 /// <remarks>
-/// Each method throws <see cref="QuorumUnavailableException"/> if the store is unavailable, and
+/// <para>Each method throws <see cref="QuorumUnavailableException"/> if the store is unavailable, and
 /// <see cref="ArgumentException"/> for a name or id that no queue or job can have. A change throws
-/// <see cref="AccessDeniedException"/> unless the node's credential covers the queue's name.
+/// <see cref="AccessDeniedException"/> unless the node's credential covers the queue's name.</para>
+/// <para>After a <see cref="QuorumUnavailableException"/>, a change may have been made. Read the job before you repeat
+/// a retry, or the cancellation of a recurring job.</para>
 /// </remarks>
 public interface IJobQueues
 {
@@ -22,7 +24,7 @@ public interface IJobQueues
         CancellationToken cancellationToken = default
     );
 
-    /// <summary>Lists the recurring jobs that are <see cref="QueuedJob.IsFailing">failing</see>, in any state.</summary>
+    /// <summary>Lists the recurring jobs that are <see cref="QueuedJob.IsFailing">failing</see>.</summary>
     /// <remarks>They are read in pages, so a job that changes meanwhile may be missed.</remarks>
     IAsyncEnumerable<QueuedJob> ListFailingJobsAsync(string queue, CancellationToken cancellationToken = default) =>
         Enum.GetValues<QueuedJobState>()

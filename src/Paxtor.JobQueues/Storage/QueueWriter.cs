@@ -220,7 +220,8 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey keyPrefix)
                 batch.Count,
                 new QuorumUnavailableException(
                     $"The node lost its session while it changed the queue '{queue.Keys.Name}', so the change may or "
-                        + "may not have been made. Retry it; a job with an Id and without Replace is enqueued once."
+                        + "may not have been made. An enqueue with an Id and without Replace is safe to repeat; "
+                        + "otherwise read the job first."
                 )
             );
         }

@@ -5,7 +5,7 @@ using Paxtor.Serialization;
 
 namespace Paxtor.JobQueues;
 
-/// <summary>Deserializes the arguments of a queue's jobs, and reports data that their type drops. Thread-safe.</summary>
+/// <summary>Deserializes a queue's job arguments, and reports data that their type drops. Thread-safe.</summary>
 internal sealed class ArgumentReader<TJob>(PaxtorNode node, string queue, ILogger log)
 {
     /// <summary>Bounds <see cref="reported"/>, since the names of stored members can be data.</summary>

@@ -32,7 +32,8 @@ internal sealed class ReadyScanner(QueueStore queue, int workers, Action onFound
 
     /// <summary>
     /// The earliest time of a ready job that the current scan may miss; null if no further scan is needed. Scans start
-    /// here, not at the start of the index, where PostgreSQL would step over the rows of all jobs since its last vacuum.
+    /// here, not at the start of the index, where PostgreSQL would step over the rows of all jobs since its last
+    /// vacuum.
     /// </summary>
     private long? nextScanFrom;
 
