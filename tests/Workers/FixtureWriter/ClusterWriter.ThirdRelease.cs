@@ -16,6 +16,10 @@ internal sealed partial class ClusterWriter
             await FailReminderAsync(host);
             await RunJobsAsync(host);
             await WriteJobsAsync(host);
+#if !BEFORE_FIFTH_RELEASE
+            await WriteQueuesAsync(host);
+            await EndWorkersSessionAsync();
+#endif
         }
 
         // It refuses while a node has a session. What follows has a lease, so it would not be exported anyway.
@@ -45,6 +49,10 @@ internal sealed partial class ClusterWriter
     private async Task FailReminderAsync(PaxtorNode host)
     {
         NameOptions options = new() { IdleTimeout = TimeSpan.FromMinutes(15) };
+#if !BEFORE_FIFTH_RELEASE
+        // The default, which is stored if it is chosen.
+        options.OnLost = OnLost.FailFast;
+#endif
         await host.Processes.Get<IAlarm>(host.Names.Name("alarm", ProcessSpec.For<Alarm>(), options)).SetAsync();
         // No API shows the count.
         await UntilAsync(async () => (await CommandAsync(["state", "export"])).Contains("\"failures\":1"));

@@ -73,6 +73,12 @@ internal sealed partial class ClusterWriter(
             await CancelRunAsync(host);
         }
 #endif
+#if !BEFORE_FIFTH_RELEASE
+        if (voters == 1)
+            await WriteOutboxAsync(host);
+        // The queue's signal lasts as long as the session of its last writer.
+        await WriteQueuesAsync(holder);
+#endif
         await host.DisposeAsync();
 
         if (voters == 1)
@@ -98,7 +104,7 @@ internal sealed partial class ClusterWriter(
         DataArchive.Pack(data, Path.Combine(target, DataArchive.FileName));
     }
 
-    private static async Task UntilAsync(Func<Task<bool>> holds)
+    public static async Task UntilAsync(Func<Task<bool>> holds)
     {
         using CancellationTokenSource limit = new(Limit);
         using PeriodicTimer timer = new(TimeSpan.FromMilliseconds(200));

@@ -6,6 +6,17 @@ string work = args[1],
     fixtures = args[2];
 Cli cli = new(args[0], work);
 
+#if !BEFORE_FIFTH_RELEASE
+// It starts itself with two more arguments, as a worker that it can kill.
+if (args is [_, _, _, string count, string port])
+{
+    int voters = int.Parse(count, null);
+    string? known = voters > 1 ? (await File.ReadAllTextAsync(Path.Combine(fixtures, "secret"))).Trim() : null;
+    await new ClusterWriter(cli, work, fixtures, voters, int.Parse(port, null), known).WorkAsync();
+    return;
+}
+#endif
+
 string secret = (await cli.RunAsync(["secret", "new"])).Trim();
 await File.WriteAllTextAsync(Path.Combine(fixtures, "secret"), secret + "\n");
 await new ClusterWriter(cli, work, fixtures, voters: 1, firstPort: 34400, secret: null).WriteAsync();

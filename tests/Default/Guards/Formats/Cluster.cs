@@ -51,6 +51,18 @@ internal sealed class Cluster : IAsyncDisposable
     public Task<string> StateAsync(string verb, TempFolder home, string input = "") =>
         RunAsync(["state", verb, "--quorum", Quorum], home, input);
 
+    /// <summary>Ends the session of a node that was killed. Only on voters.</summary>
+    public async Task EndSessionAsync(string node)
+    {
+        await using ChildProcess command = ChildProcess.Start(
+            $"{Tree.OutputOf("src/Paxtor.Cli")}/Paxtor.Cli",
+            ["sessions", "end", node, "-y", "--watch", "0", "--quorum", Quorum],
+            start => start.Environment["PAXTOR_SECRET"] = secret
+        );
+        (int exited, string output, string errors) = await command.EndAsync();
+        Assert.True(exited == 0, $"Exit code {exited}: {output}{errors}");
+    }
+
     public async Task<PaxtorNode> JoinAsync(string name, Action<PaxtorOptions>? configure = null)
     {
         PaxtorOptions options = new();

@@ -19,6 +19,7 @@ internal static class ClusterAssert
     }
 
     /// <summary>The records without a lease are those in the file of <c>migrate export</c>, byte for byte.</summary>
+    /// <remarks>An export rewrites the records of queues, which <see cref="QueueAssert"/> checks.</remarks>
     public static async Task HasMigratedRecordsAsync(PaxtorNode observer, Fixture fixture)
     {
         Assert.Equal(
@@ -28,11 +29,11 @@ internal static class ClusterAssert
 
         static IEnumerable<string> Records(StoreSnapshot store) =>
             store
-                .Records.Where(static r => r.Key.StartsWith("paxtor/"u8))
+                .Records.Where(static r => r.Key.StartsWith("paxtor/"u8) && !RecordText.IsOfQueue(r.Key))
                 .Select(static r => $"{Convert.ToHexString(r.Key)} {Convert.ToHexString(r.Value)}");
     }
 
-    public static async Task ContinuesAsync(Cluster cluster, PaxtorNode observer, Fixture fixture)
+    public static async Task ContinuesAsync(Cluster cluster, PaxtorNode observer, Fixture fixture, bool isCopy = false)
     {
         Assert.InRange(await Application.NextTokenAsync(observer), fixture.LastToken + 1, long.MaxValue);
 
@@ -53,6 +54,9 @@ internal static class ClusterAssert
             await KeyPageContinuesAsync(reader, fixture);
             await JobsContinueAsync(cluster, reader, fixture);
         }
+
+        if (fixture.HasQueues)
+            await QueueAssert.ContinuesAsync(cluster, reader, fixture, isCopy);
     }
 
     public static async Task HasStatesAsync(PaxtorNode reader, Fixture fixture)

@@ -50,7 +50,7 @@ public sealed class ClusterTests : IDisposable
             Samples.NameKeys.Append("claimed").Select(static key => $"{key}").Order(),
             (await cluster.Voter.Names.ListAsync().ToListAsync()).Select(static name => $"{name.Key}").Order()
         );
-        await ClusterAssert.ContinuesAsync(cluster, cluster.Voter, fixture);
+        await ClusterAssert.ContinuesAsync(cluster, cluster.Voter, fixture, isCopy: true);
     }
 
     [Theory]
@@ -64,7 +64,7 @@ public sealed class ClusterTests : IDisposable
 
         PaxtorNode observer = await cluster.JoinAsync("observer");
         await ClusterAssert.HasMigratedRecordsAsync(observer, fixture);
-        await ClusterAssert.ContinuesAsync(cluster, observer, fixture);
+        await ClusterAssert.ContinuesAsync(cluster, observer, fixture, isCopy: true);
     }
 
     [Theory]

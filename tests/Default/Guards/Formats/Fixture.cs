@@ -22,6 +22,9 @@ public sealed record Fixture(string Release, int Voters = 1)
     /// <summary>The first three releases have no topics, actor references or line breaks in job logs.</summary>
     public static TheoryData<string> ReleasesWithTopics => [.. All.Skip(3).Select(Row)];
 
+    /// <summary>The releases for which <see cref="HasQueues"/> holds.</summary>
+    public static TheoryData<string> ReleasesWithQueues => [.. All.Skip(4).Select(Row)];
+
     public static TheoryData<string, int> Clusters =>
         [
             .. from release in All
@@ -34,6 +37,9 @@ public sealed record Fixture(string Release, int Voters = 1)
 
     /// <summary>The first two releases have no job records, key pages, PostgreSQL engine or migration.</summary>
     public bool HasJobs => Array.IndexOf(All, Release) >= 2;
+
+    /// <summary>The first four releases have no job queues or outbox.</summary>
+    public bool HasQueues => Array.IndexOf(All, Release) >= 4;
 
     public IReadOnlyList<LockKey> Keys => Samples.KeysOf(Voters);
 

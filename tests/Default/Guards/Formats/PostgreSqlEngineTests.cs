@@ -41,9 +41,10 @@ public sealed class PostgreSqlEngineTests(PostgreSqlServer server)
     {
         Fixture fixture = await LoadAsync(release);
         object? released = await server.ExecuteAsync(Bodies);
-        // Another cluster's rows, each on a page of its own.
+        // Another cluster's rows, each on a page of its own, in a schema from before the index.
         await server.ExecuteAsync(
             """
+            DROP INDEX IF EXISTS paxtor.paxtor_kv_queue;
             ALTER TABLE paxtor.paxtor_kv SET (fillfactor = 10);
             INSERT INTO paxtor.paxtor_kv
               SELECT 1, 1, 1, 1, 0, int4send(n), NULL, repeat('v', 500)::bytea FROM generate_series(1, 8300) n
@@ -103,15 +104,18 @@ public sealed class PostgreSqlEngineTests(PostgreSqlServer server)
     [MemberData(nameof(Fixture.ReleasesWithJobs), MemberType = typeof(Fixture))]
     public async Task ColumnsIndexesAndSignatures_AreCreatedAsTheyWere(string release)
     {
-        await LoadAsync(release);
+        Fixture fixture = await LoadAsync(release);
         string[] released = await DefinitionsAsync();
 
         await server.ExecuteAsync(Drop);
         await server.ExecuteAsync(PostgreSqlEngineScript.Create());
         string[] created = await DefinitionsAsync();
 
-        string added = Assert.Single(created.Except(released));
-        Assert.StartsWith("CREATE INDEX paxtor_kv_queue ", added, StringComparison.Ordinal);
+        string[] added = [.. created.Except(released)];
+        if (fixture.HasQueues)
+            Assert.Empty(added);
+        else
+            Assert.StartsWith("CREATE INDEX paxtor_kv_queue ", Assert.Single(added), StringComparison.Ordinal);
         Assert.Empty(released.Except(created));
     }
 

@@ -1,11 +1,16 @@
+using System.Collections.Concurrent;
+using System.Text;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Hosting;
 using Npgsql;
 using Paxtor.Fixtures;
+using Paxtor.JobQueues;
 using Paxtor.PostgreSql;
 using Paxtor.Tests.PostgreSql;
 
 namespace Paxtor.Formats.Tests;
 
-/// <summary>The tables of states and fences that a release has filled.</summary>
+/// <summary>The tables of states, fences and the outbox that a release has filled.</summary>
 [Collection(nameof(PostgreSqlServer))]
 public sealed class PostgreSqlTests(PostgreSqlServer server)
 {
@@ -64,10 +69,58 @@ public sealed class PostgreSqlTests(PostgreSqlServer server)
         Assert.Equal(await ColumnsAsync("paxtor_fences"), await ColumnsAsync("created"));
     }
 
+    [Theory]
+    [MemberData(nameof(Fixture.ReleasesWithQueues), MemberType = typeof(Fixture))]
+    public async Task OutboxRows_AreRelayedInOrder_ExceptThoseWithAMarkOrAReceipt(string release)
+    {
+        Fixture fixture = await LoadAsync(release);
+        using TempFolder folder = new();
+        await using Cluster cluster = await Cluster.StartAsync(fixture.Unpack(folder));
+        IJobQueues queues = cluster.Voter.GetJobQueues();
+        await using OrdersContext orders = new(server.ConnectionString);
+        await orders.OrderAsync(cluster.Voter, "today", new EnqueueOptions { Key = "acme" });
+        ConcurrentQueue<string> ran = [];
+
+        using IHost relay = await OrdersContext.StartAsync(
+            o => cluster.Configure(o, "relay"),
+            server.ConnectionString,
+            ran
+        );
+
+        await Wait.UntilAsync(async () => await orders.CountWaitingAsync() == 0);
+        await Wait.ForAsync(
+            () => queues.GetAsync(OrdersContext.Queue),
+            static q => q is { Ready: 0, Blocked: 0, Running: 0 }
+        );
+        Assert.Equal(["first", "second", "today"], ran);
+        QueuedJob recurring = Assert.Single(await QueuedJobs.AllAsync(queues, OrdersContext.Queue));
+        Assert.Equal(("reorder", Schedule.Every(TimeSpan.FromDays(36_500))), (recurring.Id, recurring.Schedule));
+        Assert.Contains("replacement", Encoding.UTF8.GetString(recurring.Arguments.Span), StringComparison.Ordinal);
+        await relay.StopAsync();
+    }
+
+    /// <summary>A difference would need a migration in each application.</summary>
+    [Theory]
+    [MemberData(nameof(Fixture.ReleasesWithQueues), MemberType = typeof(Fixture))]
+    public async Task OutboxTable_IsCreatedAsItWas(string release)
+    {
+        const string Indexes =
+            "SELECT string_agg(indexdef, ', ' ORDER BY indexname) FROM pg_indexes WHERE tablename = 'paxtor_outbox'";
+        await LoadAsync(release);
+        string columns = await ColumnsAsync("paxtor_outbox");
+        object? indexes = await server.ExecuteAsync(Indexes);
+        await using OrdersContext orders = new(server.ConnectionString);
+
+        await server.ExecuteAsync($"DROP TABLE paxtor_outbox; {orders.Database.GenerateCreateScript()}");
+
+        Assert.Equal(columns, await ColumnsAsync("paxtor_outbox"));
+        Assert.Equal(indexes, await server.ExecuteAsync(Indexes));
+    }
+
     private async Task<Fixture> LoadAsync(string release)
     {
         Fixture fixture = new(release);
-        await server.ExecuteAsync("DROP TABLE IF EXISTS paxtor_state, paxtor_fences, created");
+        await server.ExecuteAsync("DROP TABLE IF EXISTS paxtor_state, paxtor_fences, paxtor_outbox, created");
         await server.ExecuteAsync(File.ReadAllText(fixture["postgresql.sql"]));
         return fixture;
     }
@@ -76,7 +129,8 @@ public sealed class PostgreSqlTests(PostgreSqlServer server)
         Assert.IsType<string>(
             await server.ExecuteAsync(
                 $"""
-                SELECT string_agg(concat_ws(' ', column_name, data_type, collation_name, is_nullable), ', '
+                SELECT string_agg(
+                    concat_ws(' ', column_name, data_type, character_maximum_length, collation_name, is_nullable), ', '
                     ORDER BY ordinal_position)
                 FROM information_schema.columns WHERE table_name = '{table}'
                 """

@@ -135,11 +135,14 @@ public sealed class RecordTests : IDisposable
         var (takenAt, revision, chunks, hasSmallTokens) = BackupFile.Read(fixture["backup"]);
         lines.Add($"backup taken={takenAt.ToUnixTimeMilliseconds()} revision={revision} smallTokens={hasSmallTokens}");
         Assert.Equal(
-            store.Records.Where(static record => record.Lease == 0).Select(KeyAndValue),
-            StoreSnapshotReader.Read(chunks).Records.Select(KeyAndValue)
+            store.Records.Where(static record => record.Lease == 0).Where(IsCopied).Select(KeyAndValue),
+            StoreSnapshotReader.Read(chunks).Records.Where(IsCopied).Select(KeyAndValue)
         );
         BackupFile.Write(folder["backup"], takenAt, revision, chunks);
         AssertWritten("backup", File.ReadAllBytes(fixture["backup"]), File.ReadAllBytes(folder["backup"]));
+
+        // A backup rewrites the records of queues, which QueueAssert checks.
+        static bool IsCopied(StoreRecord record) => !RecordText.IsOfQueue(record.Key);
 
         static string KeyAndValue(StoreRecord record) =>
             $"{Convert.ToHexString(record.Key)} {Convert.ToHexString(record.Value)}";

@@ -2,6 +2,7 @@ using System.Text;
 using Paxtor.Coordination;
 using Paxtor.Fixtures;
 using Paxtor.Foundation.Wire;
+using Paxtor.JobQueues;
 using Paxtor.Locks;
 using Paxtor.Names;
 using Paxtor.Processes;
@@ -22,6 +23,8 @@ internal static class RecordText
             return ($"token base {Convert.ToHexString(value)}", value);
         if (key == StateKeys.StoreOf("ledger.v1"))
             return ($"store of ledger.v1: {Encoding.UTF8.GetString(value)}", value);
+        if (IsOfQueue(key.Span))
+            return Queue(key, value);
         if (key == SessionRecord.KeyOf(stored.Lease))
             return Session(SessionRecord.Decode(value));
         if (LockQueueKeys.LockOf(key) is { } locked)
@@ -44,6 +47,25 @@ internal static class RecordText
             _ => throw new InvalidDataException($"The present code does not know the key {key}."),
         };
     }
+
+    /// <summary>Returns whether a key belongs to a job queue.</summary>
+    public static bool IsOfQueue(ReadOnlySpan<byte> key) => QueueKeys.ReadName(key) is not null;
+
+    /// <summary>Only jobs are decoded. <see cref="QueueAssert"/> uses the indexes and counts.</summary>
+    private static (string, byte[]) Queue(StoreKey key, byte[] value)
+    {
+        if (Encoding.UTF8.GetString(key.Span).Split('/', 6) is not ["paxtor", "state", "w", var queue, "job", var id])
+            return ($"queue {Escape(key.Span.ToArray())} {Convert.ToHexString(value)}", value);
+        StoredJob job = StoredJob.Decode(id, value);
+        return ($"queued job {queue} {id} {QueuedJob(job)}", job.Encode());
+    }
+
+    private static string QueuedJob(StoredJob j) =>
+        $"{j.Stage} {Readable(j.Arguments)} key={j.Key} [{j.Recurrence}] ownId={j.HasOwnId} trace={j.TraceParent}"
+        + $"\n  enqueued={j.Enqueued} due={j.Due} next={j.NextDue} at={j.At} order={j.Order} place={j.Place}"
+        + $"\n  admitted={j.IsAdmitted} attempts={j.Attempts} lost={j.WasLost} error={j.Error}"
+        + $" worker={j.Node}/{j.Lease:x}/{j.Worker} stop={j.Stop} size={j.Size}"
+        + (j.Successor is null ? "" : $"\n  successor {QueuedJob(j.Successor)}");
 
     private static (string, byte[]) Session(SessionRecord r) =>
         (
@@ -110,11 +132,14 @@ internal static class RecordText
             r.Encode()
         );
 
-    private static string Attempt(string title, JobAttempt? a) =>
+    private static string Attempt(string title, State.JobAttempt? a) =>
         a is null
             ? ""
             : $"\n  {title} {a.Trigger} #{a.Number} counted={a.Counted} due={a.Due:O} retry={a.RetryAt:O}"
                 + $" threw={a.Threw}";
+
+    private static string Escape(byte[] key) =>
+        string.Concat(key.Select(static b => b is > 32 and < 127 ? $"{(char)b}" : $"%{b:X2}"));
 
     private static string Readable(ReadOnlySpan<byte> value) =>
         Ascii.IsValid(value) ? Encoding.ASCII.GetString(value) : Convert.ToHexString(value);

@@ -19,10 +19,19 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 mkdir "$work/fixtures"
 
+# Only the writer needs the outbox, which tests/build-release.sh leaves out. That script explains the options.
+outbox=$work/sources/src/Paxtor.EntityFrameworkCore
+if [ -e "$built/Paxtor.JobQueues.dll" ]; then
+    mkdir "$work/sources"
+    git -C ../../../.. archive "$release" | tar -x -C "$work/sources"
+    dotnet build "$outbox" -c Release -v q -clp:NoSummary -o "$outbox/bin" \
+        -p:RunAnalyzers=false -p:NuGetAudit=false -p:TreatWarningsAsErrors=false
+fi
+
 dotnet build ../../../Workers/FixtureWriter -c Release -v q -clp:NoSummary \
     --artifacts-path "$work/build" -o "$work/writer" \
     -p:ReleaseBuild="$built" -p:ReleaseCommit="$release" -p:NuGetLockFilePath="$work/packages.lock.json" \
-    -p:NuGetAudit=false
+    -p:ReleaseOutbox="$outbox/bin/Paxtor.EntityFrameworkCore.dll" -p:NuGetAudit=false
 
 # shellcheck disable=SC2016 # The inner shell expands these.
 pg_virtualenv -t bash -ec '
@@ -31,9 +40,9 @@ pg_virtualenv -t bash -ec '
     if [ -d "$2/fixtures/postgresql" ]; then
         pg_dump --rows-per-insert=1000 --no-owner --no-privileges --schema=paxtor >"$2/store.sql"
     fi' - "$built" "$work"
-# Only tables and rows: the rest of a dump depends on the version of PostgreSQL.
+# Only tables, rows and sequences: the rest of a dump depends on the version of PostgreSQL.
 if grep -q '^CREATE TABLE' "$work/dump.sql"; then
-    grep -vE '^(--|SET |SELECT |\\|$)' "$work/dump.sql" >"$work/fixtures/voters-1/postgresql.sql"
+    grep -vE '^(--|SET |SELECT pg_catalog.set_config|\\|$)' "$work/dump.sql" >"$work/fixtures/voters-1/postgresql.sql"
 fi
 # The routines stay byte for byte, since their lines are indented. They come before the tables that they use.
 if [ -f "$work/store.sql" ]; then
