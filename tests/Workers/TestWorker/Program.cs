@@ -23,6 +23,7 @@ if (args[0] == "stuck")
 await (
     args[0] switch
     {
+        "busy-queue" => BusyQueueWorker.RunAsync(rest),
         "crash" => CrashWorker.RunAsync(rest),
         "extension" => ExtensionWorker.RunAsync(rest),
         "lock" => LockWorker.RunAsync(rest),
