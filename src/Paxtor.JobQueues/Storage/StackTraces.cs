@@ -8,7 +8,7 @@ internal static class StackTraces
     /// <summary>Stands for frames that are left out.</summary>
     private const string Gap = "\n   …";
 
-    private static readonly string[] Frameworks = ["System.", "Microsoft.", "Npgsql.", "Paxtor."];
+    private static readonly string[] Frameworks = ["System", "Microsoft", "Npgsql", "Paxtor"];
 
     /// <summary>Returns the traces with a line break before each frame, and within a total length.</summary>
     /// <param name="traces">The traces of an exception and its causes, the innermost first.</param>
@@ -29,16 +29,22 @@ internal static class StackTraces
     }
 
     /// <summary>
-    /// An application normally has line numbers, and its packages have none. Otherwise, its frames are the outermost:
-    /// it calls its libraries. What room is left goes to the frames nearest to the throw.
+    /// The outermost frame outside the frameworks is the handler's, so frames with its root namespace come first. Other
+    /// code of the application has line numbers, which most packages lack, and lies further out than the libraries that
+    /// it calls. What room is left goes to the frameworks' frames that are nearest to the throw.
     /// </summary>
-    private static IEnumerable<Frame> ByImportance(Frame[] frames) =>
+    private static IEnumerable<Frame> ByImportance(Frame[] frames)
+    {
+        Frame[] candidates = [.. frames.Where(static frame => !frame.IsFramework)];
+        string? application = candidates.LastOrDefault()?.Root;
+        IEnumerable<Frame> others = candidates.Where(frame => frame.Root != application).Reverse();
+        return
         [
-            .. frames.Where(static frame => !frame.IsFramework && frame.HasLineNumber),
-            .. frames.Where(static frame => !frame.IsFramework && !frame.HasLineNumber).Reverse(),
-            .. frames.Where(static frame => frame.IsFramework && frame.HasLineNumber),
-            .. frames.Where(static frame => frame.IsFramework && !frame.HasLineNumber),
+            .. candidates.Where(frame => frame.Root == application),
+            .. others.OrderByDescending(static frame => frame.HasLineNumber),
+            .. frames.Where(static frame => frame.IsFramework).OrderByDescending(static frame => frame.HasLineNumber),
         ];
+    }
 
     /// <summary>Omits parameters, and the repetitions that recursion and rethrowing cause.</summary>
     private static Frame[] ReadFrames(string? trace) =>
@@ -78,7 +84,10 @@ internal static class StackTraces
 
         public bool HasLineNumber => method.Contains(":line ", StringComparison.Ordinal);
 
-        public bool IsFramework => Frameworks.Any(prefix => method.StartsWith(prefix, StringComparison.Ordinal));
+        /// <summary>The first part of its namespace.</summary>
+        public string Root { get; } = method.Split('.', 2)[0];
+
+        public bool IsFramework => Frameworks.Contains(Root, StringComparer.Ordinal);
 
         public bool IsKept { get; set; }
     }

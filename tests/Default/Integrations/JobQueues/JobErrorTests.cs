@@ -39,11 +39,16 @@ public sealed class JobErrorTests
 
         string Text() => string.Concat(Enumerable.Repeat("😀.", random.Next(3) == 0 ? random.Next(20_000) : 5));
 
+        // Some packages embed their symbols.
+        string Line() => random.Next(2) == 0 ? "" : " in /_/src/Internal/Command.cs:line 3";
+
         string LibraryFrames() =>
             string.Concat(
                 Enumerable
                     .Range(0, random.Next(60))
-                    .Select(i => $"   at {libraries[random.Next(5)]}.Internal.Command.Step{i}Async(Boolean async)\n")
+                    .Select(i =>
+                        $"   at {libraries[random.Next(5)]}.Internal.Command.Step{i}Async(Boolean async){Line()}\n"
+                    )
             );
     }
 
