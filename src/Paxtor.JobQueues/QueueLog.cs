@@ -93,8 +93,9 @@ internal static partial class QueueLog
 
     [LoggerMessage(
         EventId = 710,
-        Level = LogLevel.Debug,
-        Message = "The queues cannot be read for their metrics; the node keeps trying."
+        Level = LogLevel.Warning,
+        Message = "The job queues cannot be read, so this node reports no gauges of those for which it has no workers. "
+            + "It keeps trying."
     )]
     public static partial void NotMonitored(ILogger log, Exception error);
 }

@@ -10,24 +10,20 @@ internal sealed class QueueAdmin(NodeQueues queues) : IJobQueues
 {
     private const int PageSize = 100;
 
-    public Task<IReadOnlyList<JobQueueInfo>> ListAsync(CancellationToken cancellationToken = default) =>
-        ListExceptAsync([], cancellationToken);
+    public async Task<IReadOnlyList<JobQueueInfo>> ListAsync(CancellationToken cancellationToken = default)
+    {
+        IEnumerable<string> names = await ListNamesAsync(cancellationToken).ConfigureAwait(false);
+        JobQueueInfo?[] all = await Task.WhenAll(names.Select(name => GetAsync(name, cancellationToken)))
+            .ConfigureAwait(false);
+        return [.. all.OfType<JobQueueInfo>()];
+    }
 
-    public async Task<IReadOnlyList<JobQueueInfo>> ListExceptAsync(
-        IEnumerable<string> omitted,
-        CancellationToken cancellationToken
-    )
+    public async Task<IEnumerable<string>> ListNamesAsync(CancellationToken cancellationToken)
     {
         (List<KeyValue> records, _) = await queues
             .RunAsync(static node => node.Store.ScanAsync(KeyRange.Prefix(QueueKeys.AllQueues)), cancellationToken)
             .ConfigureAwait(false);
-        IEnumerable<string> names = records
-            .Select(static r => QueueKeys.ReadName(r.Key.Span))
-            .OfType<string>()
-            .Except(omitted, StringComparer.Ordinal);
-        JobQueueInfo?[] all = await Task.WhenAll(names.Select(name => GetAsync(name, cancellationToken)))
-            .ConfigureAwait(false);
-        return [.. all.OfType<JobQueueInfo>()];
+        return records.Select(static r => QueueKeys.ReadName(r.Key.Span)).OfType<string>();
     }
 
     public Task<JobQueueInfo?> GetAsync(string queue, CancellationToken cancellationToken = default) =>

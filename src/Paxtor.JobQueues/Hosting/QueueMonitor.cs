@@ -3,59 +3,96 @@ using Paxtor.Hosting;
 
 namespace Paxtor.JobQueues;
 
-/// <summary>Reports the gauges of the cluster's queues for which this node has no workers.</summary>
+/// <summary>Reports the gauges of the queues to which a host only enqueues, and of any queue without workers.</summary>
 /// <remarks>
 /// Workers report their own queue, so without this a queue would vanish from the metrics just when it has none. It
-/// covers queues that this node has not added, since a deployment may have renamed or removed one that still has jobs.
+/// covers queues that this host has not added, since a deployment may have renamed or removed one that still has jobs.
 /// </remarks>
 /// <param name="hosted">The node.</param>
-/// <param name="withWorkers">The names of the queues for which this node has workers.</param>
-internal sealed class QueueMonitor(HostedNode hosted, string[] withWorkers) : BackgroundService
+/// <param name="withoutWorkers">The queues that the host has added to this node without workers.</param>
+/// <param name="ignored">The host's other queues, which its workers or the monitor of another cluster report.</param>
+internal sealed class QueueMonitor(HostedNode hosted, string[] withoutWorkers, string[] ignored) : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(15);
 
-    /// <summary>How long a job waits without workers before that is logged. A restart takes less.</summary>
+    /// <summary>How long jobs lack workers before that is logged. A restart takes less.</summary>
     private static readonly TimeSpan LogAfter = TimeSpan.FromMinutes(1);
 
     private readonly NodeQueues queues = NodeQueues.Of(hosted.Node);
 
-    /// <summary>The queues whose current lack of workers has been logged.</summary>
-    private readonly HashSet<string> logged = new(StringComparer.Ordinal);
+    /// <summary>The timestamp since which each queue lacks workers; null once that has been logged.</summary>
+    private readonly Dictionary<string, long?> lackingSince = new(StringComparer.Ordinal);
+    private bool hasLoggedError;
+
+    private TimeProvider Time => hosted.Node.Time;
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         if (!hosted.RunsServices)
             return;
-        using PeriodicTimer timer = new(Interval, hosted.Node.Time);
+        using PeriodicTimer timer = new(Interval, Time);
         using CancellationTokenRegistration stop = stoppingToken.UnsafeRegister(_ => timer.Dispose(), null);
         while (await timer.WaitForNextTickAsync(CancellationToken.None).ConfigureAwait(false))
         {
             try
             {
-                QueueAdmin admin = new(queues);
-                Report(await admin.ListExceptAsync(withWorkers, stoppingToken).ConfigureAwait(false));
+                QueueTelemetry.Publish(this, await ReadAsync(stoppingToken).ConfigureAwait(false));
+                hasLoggedError = false;
             }
-#pragma warning disable CA1031 // If it left this method, it would stop the host. The node logs an outage itself.
+#pragma warning disable CA1031 // It is reported. If it left this method, it would stop the host.
             catch (Exception e)
 #pragma warning restore CA1031
             {
                 QueueTelemetry.Withdraw(this);
-                QueueLog.NotMonitored(queues.Log, e);
+                Report(e);
             }
         }
 
         QueueTelemetry.Withdraw(this);
     }
 
-    private void Report(IReadOnlyList<JobQueueInfo> all)
+    /// <summary>Reads one queue at a time, so that a cluster with many does not delay this node's locks.</summary>
+    private async Task<List<JobQueueInfo>> ReadAsync(CancellationToken cancellationToken)
     {
-        QueueTelemetry.Publish(this, all);
-        foreach (JobQueueInfo queue in all)
+        QueueAdmin admin = new(queues);
+        IEnumerable<string> names = await admin.ListNamesAsync(cancellationToken).ConfigureAwait(false);
+        List<JobQueueInfo> reported = [];
+        foreach (string name in names.Except(ignored, StringComparer.Ordinal))
         {
-            if (!queue.LacksWorkers || queue.IsPaused)
-                logged.Remove(queue.Name);
-            else if (queue.OldestAge >= LogAfter && logged.Add(queue.Name))
-                QueueLog.NoWorkers(queues.Log, queue.Name);
+            JobQueueInfo? queue = await admin.GetAsync(name, cancellationToken).ConfigureAwait(false);
+            if (queue is null)
+                continue;
+            CheckWorkers(queue);
+            if (queue.Nodes == 0 || withoutWorkers.Contains(name, StringComparer.Ordinal))
+                reported.Add(queue);
         }
+
+        return reported;
+    }
+
+    private void CheckWorkers(JobQueueInfo queue)
+    {
+        if (!queue.LacksWorkers || queue.IsPaused)
+        {
+            lackingSince.Remove(queue.Name);
+            return;
+        }
+
+        lackingSince.TryAdd(queue.Name, Time.GetTimestamp());
+        long? since = lackingSince[queue.Name];
+        if (since is null || Time.GetElapsedTime(since.Value) < LogAfter)
+            return;
+        lackingSince[queue.Name] = null;
+        QueueLog.NoWorkers(queues.Log, queue.Name);
+    }
+
+    /// <summary>Logs a lasting error once. The node itself logs an outage, and a shutdown is no error.</summary>
+    private void Report(Exception error)
+    {
+        if (error is QuorumUnavailableException or OperationCanceledException or ObjectDisposedException)
+            return;
+        if (!hasLoggedError)
+            QueueLog.NotMonitored(queues.Log, error);
+        hasLoggedError = true;
     }
 }

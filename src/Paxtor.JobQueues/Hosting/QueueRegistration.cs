@@ -131,11 +131,18 @@ internal sealed class QueueRegistration(string name, Type jobType, string cluste
 
     private QueueMonitor CreateMonitor(IServiceProvider services)
     {
-        IEnumerable<string> withWorkers = services
-            .GetServices<QueueRegistration>()
-            .Where(q => q.Cluster == cluster && q.handlerType is not null && q.Resolve(services).Options.Workers > 0)
-            .Select(static q => q.Name);
-        return new QueueMonitor(NodeOf(services), [.. withWorkers]);
+        List<string> withoutWorkers = [];
+        List<string> others = [];
+        foreach (QueueRegistration queue in services.GetServices<QueueRegistration>())
+        {
+            bool hasWorkers = queue.handlerType is not null && queue.Resolve(services).Options.Workers > 0;
+            if (queue.Cluster == cluster && !hasWorkers)
+                withoutWorkers.Add(queue.Name);
+            else
+                others.Add(queue.Name);
+        }
+
+        return new QueueMonitor(NodeOf(services), [.. withoutWorkers], [.. others]);
     }
 
     private InvalidOperationException Conflict(string what) =>

@@ -150,7 +150,7 @@ groups:
           summary: A run of job {{ $labels.paxtor_singleton_key }} has not completed an hour after its due time.
           runbook_url: docs/runbook.md#a-scheduled-run-is-late
 
-      # Each node with workers reports the whole queue. If there is none, this alert is silent.
+      # Each host with a queue reports the whole queue. If no such host runs, the alerts of queues are silent.
       - alert: PaxtorQueueLate
         expr: max by (namespace, paxtor_queue_name) (paxtor_queue_oldest_age_seconds) > 3600
         for: 5m
