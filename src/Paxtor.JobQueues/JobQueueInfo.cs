@@ -10,7 +10,7 @@ public sealed record JobQueueInfo
     public bool IsPaused { get; init; }
 
     /// <summary>Whether the queue refuses new jobs, because it or the embedded store has reached its limit.</summary>
-    /// <remarks>The queue's limit is the <see cref="JobQueueOptions.MaxBacklogBytes"/> of the latest enqueue.</remarks>
+    /// <remarks>The queue's limit is the <see cref="JobQueueOptions.MaxBacklogBytes"/> of a recent enqueue.</remarks>
     public bool IsFull { get; init; }
 
     /// <summary>The number of nodes that have workers for it.</summary>

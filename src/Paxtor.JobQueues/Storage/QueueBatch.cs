@@ -12,6 +12,7 @@ internal sealed class QueueBatch(QueueStore queue, Session session, BatchReads r
     private QueueSignal signal = QueueSignal.None;
     private (StoreKey Key, QueueCounts Counts) counter;
     private bool readsHead;
+    private bool replacesLimit;
 
     public int Count => changes.Length;
 
@@ -50,6 +51,7 @@ internal sealed class QueueBatch(QueueStore queue, Session session, BatchReads r
         // So no job is claimed after a pause.
         edit.Conditions.Add(Compare.ModIs(queue.Keys.Queue, headRevision));
         long? limit = LimitToStore(storedLimit);
+        replacesLimit = storedLimit is not null && limit != storedLimit;
         bool writesQueue = limit != storedLimit || (Writes && headRevision == 0);
         if (writesQueue)
             edit.Operations.Add(Operation.Put(queue.Keys.Queue, new QueueProto(moment.IsPaused, limit ?? 0).ToArray()));
@@ -85,6 +87,8 @@ internal sealed class QueueBatch(QueueStore queue, Session session, BatchReads r
     /// <param name="response">The store's response, unless it was lost.</param>
     public void Complete(long revision, TransactionResult? response)
     {
+        if (replacesLimit)
+            queue.OnLimitReplaced();
         if (readsHead && response is not null)
             queue.Head.Update(response);
         else if (Writes)
@@ -101,19 +105,12 @@ internal sealed class QueueBatch(QueueStore queue, Session session, BatchReads r
             queue.OnSignal?.Invoke(signal, revision);
     }
 
-    /// <summary>
-    /// Returns the limit of this batch's enqueues if the stored one is missing, or wrong about whether the queue is
-    /// full. Changing it makes all writers retry, so nodes with different limits do not overwrite it at each commit.
-    /// </summary>
+    /// <summary>Returns the limit of this batch's enqueues, or the stored one if that must stay.</summary>
     private long? LimitToStore(long? stored)
     {
         long? own = Array.Find(changes, static change => change.Enqueues)?.BacklogLimit;
-        if (own is null || stored is null)
-            return own ?? stored;
-        long size = queue.Head.Total.Size + edit.Growth.Size;
-        bool isFull = size >= own;
-        bool seemsFull = size >= stored;
-        return isFull == seemsFull ? stored : own;
+        bool mayWrite = stored is null || queue.MayReplaceLimit;
+        return own is not null && mayWrite ? own : stored;
     }
 
     private async ValueTask LoadAsync()

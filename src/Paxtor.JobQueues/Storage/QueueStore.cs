@@ -16,6 +16,7 @@ internal sealed class QueueStore(string name, NodeServices node, ILogger log)
 
     private readonly ForeignRecordLog foreignRecords = new(node.Store.Loop, log);
     private long quietUntil = long.MinValue;
+    private long keepLimitUntil = long.MinValue;
 
     public QueueKeys Keys { get; } = new(name);
 
@@ -31,6 +32,12 @@ internal sealed class QueueStore(string name, NodeServices node, ILogger log)
     public long Now => Loop.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     public QueueHead Head { get; } = new();
+
+    /// <summary>
+    /// Whether an enqueue may replace <see cref="QueueHead.BacklogLimit"/>. That makes all writers retry, so nodes with
+    /// different limits, as in a rolling update, must not do it at each commit.
+    /// </summary>
+    public bool MayReplaceLimit => Loop.Time.GetTimestamp() >= keepLimitUntil;
 
     /// <summary>Null on a node without workers.</summary>
     public int? LimitPerKey { get; set; }
@@ -72,6 +79,9 @@ internal sealed class QueueStore(string name, NodeServices node, ILogger log)
     }
 
     public async ValueTask ReadHeadAsync() => Head.Update(await ReadAsync(QueueHead.Reads(Keys)).ConfigureAwait(false));
+
+    public void OnLimitReplaced() =>
+        keepLimitUntil = Loop.Time.GetTimestamp() + Loop.Time.ToTimestamp(TimeSpan.FromSeconds(15));
 
     /// <summary>Logs why a request must be repeated, once a minute. The node logs a lost quorum or session.</summary>
     public void Report(Exception error)

@@ -2,7 +2,7 @@ using Paxtor.Coordination;
 
 namespace Paxtor.JobQueues;
 
-/// <summary>The summary of a queue at one revision. Reading it takes no longer for a large backlog.</summary>
+/// <summary>The summary of a queue at one revision. Only its failing jobs are counted one by one.</summary>
 /// <param name="Info">What applications see.</param>
 /// <param name="Workers">The sessions of the nodes that have workers.</param>
 /// <param name="FirstReady">The earliest <see cref="StoredJob.At"/> of a ready job.</param>

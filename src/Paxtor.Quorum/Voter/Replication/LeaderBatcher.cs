@@ -345,7 +345,7 @@ internal sealed class StoreShares(StoreStateMachine machine, long storeBytesMax)
     /// The maximum size of the store for a request that enqueues a job. It is lower than that for states, so a backlog
     /// leaves them room. Up to this size, all requests are accepted. Above it, check <see cref="LimitOf"/>.
     /// </summary>
-    public long NewJobs => storeBytesMax / 8 * 3;
+    public long NewJobs => OfNewJobs(storeBytesMax);
 
     /// <summary>The maximum size of the store for a request that creates or enlarges the state of a name.</summary>
     public long GrowingStates => storeBytesMax / 2;
@@ -358,8 +358,13 @@ internal sealed class StoreShares(StoreStateMachine machine, long storeBytesMax)
 
     /// <summary>Whether a store has reached <see cref="NewJobs"/>, given what a voter's status tells.</summary>
     /// <remarks>Its last 2% count as full, since a store that refuses a job stays just below the limit.</remarks>
-    public static bool RefusesJobs(long storedBytes, long nameBytesMax) =>
-        nameBytesMax > 0 && storedBytes >= nameBytesMax / 2 * 0.98;
+    public static bool RefusesJobs(long storedBytes, long nameBytesMax)
+    {
+        long storeBytesMax = nameBytesMax / 3 * 4; // The inverse of OfNames.
+        return storeBytesMax > 0 && storedBytes >= 0.98 * OfNewJobs(storeBytesMax);
+    }
+
+    private static long OfNewJobs(long storeBytesMax) => storeBytesMax / 8 * 3;
 
     /// <summary>
     /// Returns the maximum size of the store for a request to be accepted; <see cref="long.MaxValue"/> if it puts

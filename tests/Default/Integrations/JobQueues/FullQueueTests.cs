@@ -1,3 +1,5 @@
+using Paxtor.Coordination;
+
 namespace Paxtor.JobQueues.Tests;
 
 /// <summary>Any node sees that a queue is full, and <c>KeepFailed</c> makes room in it.</summary>
@@ -26,8 +28,29 @@ public sealed class FullQueueTests : QueueCluster
         await AddAsync("a");
         await Assert.ThrowsAsync<LimitReachedException>(() => WithLimit(1).EnqueueAsync(new("b")));
         Assert.True(await InfoAsync() is { IsFull: true, IsPaused: true });
+        await Cluster.AdvanceAsync(Hour);
         await AddAsync("c");
         Assert.True(await InfoAsync() is { IsFull: false, IsPaused: true });
+    }
+
+    [Fact]
+    public async Task DifferentLimits_DoNotRewriteTheQueueAtEachEnqueue_WhichWouldMakeAllWritersRetry()
+    {
+        const int Rounds = 50;
+        PaxtorNode other = await Cluster.StartNodeAsync("other", static o => o.Patient());
+        IJobQueue<Work> small = other.GetJobQueue<Work>(Name, new() { MaxBacklogBytes = 1 });
+        long start = Cluster.Time.GetTimestamp();
+        for (int i = 0; i < Rounds; i++)
+        {
+            await AddAsync($"{i}");
+            await Assert.ThrowsAsync<LimitReachedException>(() => small.EnqueueAsync(new("refused")));
+        }
+
+        TransactionResult record = await NodeQueues
+            .Of(Client)
+            .ReadAsync(Name, static queue => queue.ReadAsync(Operation.Get(queue.Keys.Queue)), default);
+        int periods = 1 + (int)(Cluster.Time.GetElapsedTime(start).TotalSeconds / 15);
+        Assert.InRange(record.Results[0].First!.Version, 2, 1 + (2 * periods));
     }
 
     [Fact]

@@ -41,9 +41,12 @@ public sealed class VoterMemoryTests : IDisposable
         for (int i = 0; i < 18; i++)
             await CommitAsync(node, Operation.Put(filler.Append($"{i}"), new byte[1_000_000]));
         await log.UntilAsync($"Warning: This voter {Warning}");
-        HealthCheckResult health = await ReadyAsync(node);
+        // On a busy machine, the check may report a starved thread pool first.
+        HealthCheckResult health = await Wait.ForAsync(
+            () => ReadyAsync(node),
+            static result => result.Description?.Contains("the limit is 384 MiB", StringComparison.Ordinal) == true
+        );
         Assert.Equal(HealthStatus.Degraded, health.Status);
-        Assert.Contains("the limit is 384 MiB", health.Description, StringComparison.Ordinal);
         Assert.Contains(Remedy, health.Description, StringComparison.Ordinal);
         Dictionary<string, long> gauges = Gauges(options.Cluster);
         Assert.Equal(1, gauges["paxtor.quorum.memory.low"]);

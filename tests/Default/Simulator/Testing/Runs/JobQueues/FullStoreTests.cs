@@ -43,6 +43,7 @@ public sealed class FullStoreTests
         Assert.Contains("Let the queues drain", full.Message);
         Assert.InRange(jobs, 100, 300);
         Assert.True(cluster.Simulation.RunUntil(() => queue.Node.StoreRefusesJobs, TimeSpan.FromMinutes(1)));
+        Assert.True(Run(() => QueueSummary.ReadAsync(queue)).Info.IsFull);
         Save(0);
         if (statesFillTheRest)
             Assert.Throws<InvalidStoreRequestException>(() => Enumerable.Range(1, 100).ToList().ForEach(Save));
@@ -60,11 +61,11 @@ public sealed class FullStoreTests
             Run(() => queue.Store.CommitAsync(Transaction.Of(Operation.Put(StateKeys.OfName(actor), new byte[500]))));
     }
 
-    private void Run<T>(Func<ValueTask<T>> request)
+    private T Run<T>(Func<ValueTask<T>> request)
     {
-        Task? answer = null;
+        Task<T>? answer = null;
         Node.Loop!.Post(_ => answer = request().AsTask(), 0);
         Assert.True(cluster.Simulation.RunUntil(() => answer?.IsCompleted == true, TimeSpan.FromMinutes(1)));
-        answer!.GetAwaiter().GetResult();
+        return answer!.GetAwaiter().GetResult();
     }
 }
