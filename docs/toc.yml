@@ -28,6 +28,8 @@
       href: guides/queues.md
     - name: Operate job queues
       href: guides/queue-operations.md
+    - name: EF Core outbox
+      href: guides/outbox.md
     - name: Actors
       href: guides/actors.md
     - name: Calls and reentrancy

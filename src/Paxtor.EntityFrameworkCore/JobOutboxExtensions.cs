@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Paxtor.JobQueues;
 
 namespace Paxtor.EntityFrameworkCore;
@@ -36,12 +36,13 @@ public static class JobOutboxExtensions
     /// <param name="services">The application's services.</param>
     /// <param name="createContext">
     /// Creates a context, which the relay disposes. By default, the registered factory or context is used. If the type
-    /// serves several databases, call this method for each.
+    /// serves several databases, call this method for each, or use the overload that lists tenants.
     /// </param>
     /// <returns>The same services.</returns>
     /// <remarks>
     /// <para>Any number of nodes can relay at once. Each does so after its own saves, and polls every 5 seconds. While
-    /// a queue is full or unavailable, its jobs wait in the table, and the error is logged once a minute.</para>
+    /// a queue is full or unavailable, its jobs wait in the table, and the error is logged once a minute. A job that
+    /// is saved in a database that this node does not relay is reported with a warning.</para>
     /// <para>The relay needs its own connection to the primary, which must not read uncommitted rows, and the
     /// privileges SELECT, UPDATE and DELETE. Relayed rows are deleted after an hour. A job can be enqueued again if the
     /// database loses the relay's update, or does not accept it for 30 days.</para>
@@ -53,10 +54,40 @@ public static class JobOutboxExtensions
         where TContext : DbContext
     {
         ArgumentNullException.ThrowIfNull(services);
-        object key = new();
-        services.AddKeyedSingleton(key, (s, _) => new OutboxService(OutboxDatabase.Of(s, createContext), s));
-        services.AddSingleton(s => s.GetRequiredKeyedService<OutboxService>(key));
-        return services.AddSingleton<IHostedService>(s => s.GetRequiredKeyedService<OutboxService>(key));
+        return AddSource(services, s => new SingleSource(OutboxDatabase.Of(s, createContext)));
+    }
+
+    /// <summary>Moves committed jobs from each tenant's outbox to this node's queues, while the host runs.</summary>
+    /// <typeparam name="TContext">The context type.</typeparam>
+    /// <typeparam name="TTenant">What selects a database: a tenant, its id or a connection string.</typeparam>
+    /// <param name="services">The application's services.</param>
+    /// <param name="listTenants">
+    /// Returns at most 100,000 tenants, within 30 seconds. It gets a new scope, and is called every 30 seconds, and
+    /// after a save to a database that it has not listed. If it fails, the previous list stays in use.
+    /// </param>
+    /// <param name="createContext">
+    /// Creates a tenant's context, which the relay disposes. It gets a new scope, in which it can set the current
+    /// tenant and resolve the context. It is called for each tenant at each listing, so it should not connect.
+    /// </param>
+    /// <returns>The same services.</returns>
+    /// <remarks>
+    /// <para>Tenants with the same connection string, schema and table are relayed once. Each database is relayed
+    /// independently, as by the overload for one database.</para>
+    /// <para>With more than 10 databases, idle ones are polled without connection pooling, unless the context uses a
+    /// data source. With more than 50, the interval between polls is 0.1 seconds for each. With more than 1,000
+    /// tenants, the interval between listings is 0.03 seconds for each.</para>
+    /// </remarks>
+    public static IServiceCollection AddJobOutbox<TContext, TTenant>(
+        this IServiceCollection services,
+        Func<IServiceProvider, CancellationToken, Task<IEnumerable<TTenant>>> listTenants,
+        Func<IServiceProvider, TTenant, TContext> createContext
+    )
+        where TContext : DbContext
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        ArgumentNullException.ThrowIfNull(listTenants);
+        ArgumentNullException.ThrowIfNull(createContext);
+        return AddSource(services, s => new TenantSource<TTenant>(s, typeof(TContext), listTenants, createContext));
     }
 #pragma warning restore RS0026
 
@@ -112,15 +143,24 @@ public static class JobOutboxExtensions
         }
     }
 
+    private static IServiceCollection AddSource(
+        IServiceCollection services,
+        Func<IServiceProvider, OutboxSource> create
+    )
+    {
+        services.AddSingleton(create);
+        services.TryAddSingleton(static s => new OutboxService([.. s.GetServices<OutboxSource>()], s));
+        return services.AddHostedService(static s => s.GetRequiredService<OutboxService>());
+    }
+
     private static void RelayAfterSave(DbContext context, IServiceProvider services)
     {
-        OutboxService[] relays = [.. services.GetServices<OutboxService>().Where(relay => relay.Serves(context))];
-        if (relays.Length == 0)
+        OutboxService? outbox = services.GetService<OutboxService>();
+        if (outbox?.Serves(context) != true)
             throw new InvalidOperationException(
                 "Nothing would move the job from the outbox to its queue. "
                     + $"Call services.AddJobOutbox<{context.GetType().Name}>()."
             );
-        foreach (OutboxService relay in relays)
-            relay.WakeAfterSave(context);
+        outbox.WakeAfterSave(context);
     }
 }

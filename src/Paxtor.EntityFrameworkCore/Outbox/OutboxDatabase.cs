@@ -1,4 +1,6 @@
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Paxtor.EntityFrameworkCore;
@@ -17,6 +19,17 @@ internal sealed class OutboxDatabase(
 
     public Type ContextType => contextType;
 
+    /// <summary>That of the latest context, or null if none could be created.</summary>
+    public OutboxAddress? Address { get; private set; }
+
+    public string Name => Address?.Name ?? "unknown database";
+
+    /// <summary>Whether the application's code runs when a connection opens, and might choose another table.</summary>
+    public bool InterceptsConnections { get; private set; }
+
+    /// <summary>Whether a connection that should have avoided its pool had to use it.</summary>
+    public bool IsBoundToPool { get; private set; }
+
     public static OutboxDatabase Of<TContext>(IServiceProvider services, Func<IServiceProvider, TContext>? create)
         where TContext : DbContext
     {
@@ -31,17 +44,54 @@ internal sealed class OutboxDatabase(
         return new OutboxDatabase(services, typeof(TContext), create);
     }
 
-    public Task UseAsync(Func<OutboxTable, Task> use) =>
-        WithContextAsync(async context =>
+    /// <summary>Finds the <see cref="Address"/>, without connecting.</summary>
+    public Task LocateAsync() =>
+        WithContextAsync(context =>
         {
-            OutboxTable table = new(context);
-            if (!hasOwnConnection)
-                await CheckConnectionAsync(context).ConfigureAwait(false);
-            await use(table).ConfigureAwait(false);
+            Address = OutboxAddress.Of(context);
+            CoreOptionsExtension? core = context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>();
+            InterceptsConnections = core?.Interceptors?.OfType<IDbConnectionInterceptor>().Any() == true;
+            return Task.CompletedTask;
         });
+
+    public async Task UseAsync(Func<OutboxTable, Task> use, bool avoidsPool, CancellationToken cancellationToken)
+    {
+        if (!hasOwnConnection)
+            await WithContextAsync(CheckConnectionAsync).ConfigureAwait(false);
+        await WithContextAsync(async context =>
+            {
+                OutboxTable table = new(context);
+                if (avoidsPool)
+                    await WithoutPoolAsync(context, () => use(table), cancellationToken).ConfigureAwait(false);
+                else
+                    await use(table).ConfigureAwait(false);
+
+                // The configuration may have been reloaded, or an interceptor may have set the connection string.
+                Address = OutboxAddress.Of(context);
+            })
+            .ConfigureAwait(false);
+    }
+
+    private async Task WithoutPoolAsync(DbContext context, Func<Task> use, CancellationToken cancellationToken)
+    {
+        UnpooledConnection? unpooled = UnpooledConnection.TryCreate(context);
+        IsBoundToPool = unpooled is null && UnpooledConnection.IsPooled(context);
+        try
+        {
+            // Or each statement would connect again.
+            await context.Database.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
+            await use().ConfigureAwait(false);
+        }
+        finally
+        {
+            await context.Database.CloseConnectionAsync().ConfigureAwait(false);
+            unpooled?.Dispose();
+        }
+    }
 
     private async Task CheckConnectionAsync(DbContext context)
     {
+        Address = OutboxAddress.Of(context);
         await WithContextAsync(other =>
             {
                 hasOwnConnection = other.Database.GetDbConnection() != context.Database.GetDbConnection();
@@ -55,6 +105,7 @@ internal sealed class OutboxDatabase(
             );
     }
 
+    /// <summary>The function runs in the flow of <c>create</c>, which may have set an ambient tenant.</summary>
     private async Task WithContextAsync(Func<DbContext, Task> use)
     {
         AsyncServiceScope scope = services.CreateAsyncScope();

@@ -4,20 +4,45 @@ using Paxtor.JobQueues;
 namespace Paxtor.EntityFrameworkCore;
 
 /// <summary>Moves a database's rows to the queues, as <see cref="OutboxTarget"/> describes. Not thread-safe.</summary>
-internal sealed partial class OutboxRelay(OutboxDatabase database, OutboxTarget[] targets)
+internal sealed class OutboxRelay(OutboxDatabase database, OutboxTarget[] targets)
 {
     /// <summary>Far longer than an execution strategy retries, which by default is about a minute.</summary>
     private static readonly TimeSpan KeepRelayed = TimeSpan.FromHours(1);
 
-    private static readonly TimeSpan ReportInterval = TimeSpan.FromMinutes(1);
+    /// <summary>
+    /// How often to search for the receipts that a stopped relay has left. That reads those of all databases, and
+    /// needs the marks, so it must be shorter than <see cref="KeepRelayed"/>.
+    /// </summary>
+    private static readonly TimeSpan SearchInterval = TimeSpan.FromMinutes(30);
 
     /// <summary>The queues that are skipped until the next poll, so that they do not slow the others.</summary>
     private readonly HashSet<string> failing = new(StringComparer.Ordinal);
 
-    /// <summary>When an error was last logged, by queue; the empty name stands for the table.</summary>
-    private readonly Dictionary<string, long> reportedAt = new(StringComparer.Ordinal);
+    private readonly HashSet<string> unknownQueues = new(StringComparer.Ordinal);
+
+    /// <summary>The rows that this relay has marked since its last poll.</summary>
+    private readonly List<(OutboxTarget Target, string Row)> marked = [];
+
+    /// <summary>By queue; the empty name stands for the table.</summary>
+    private readonly LogThrottle errors = new(TimeSpan.FromMinutes(1));
+
+    private long? searchedAt;
+    private bool hasFailed;
+
+    /// <summary>Any thread can replace it with a newer way to the same table, such as another password.</summary>
+    public OutboxDatabase Database { get; set; } = database;
+
+    /// <summary>Whether the next round should leave no connection in a pool.</summary>
+    public bool AvoidsPool { get; set; }
+
+    /// <summary>Whether the latest poll, or a round since, had an error. Any thread can read it.</summary>
+    public bool IsFailing { get; private set; }
 
     private TimeProvider Time => targets[0].Time;
+
+    private ILogger Log => targets[0].Log;
+
+    private string Context => Database.ContextType.Name;
 
     /// <summary>Relays a page of each queue, and returns whether more rows are ready. Errors are logged.</summary>
     /// <param name="isPoll">
@@ -28,25 +53,30 @@ internal sealed partial class OutboxRelay(OutboxDatabase database, OutboxTarget[
     public async Task<bool> RunOnceAsync(bool isPoll, CancellationToken cancellationToken)
     {
         if (isPoll)
+        {
             failing.Clear();
+            hasFailed = false;
+        }
+
         bool hasMore = false;
         try
         {
-            await database
-                .UseAsync(async table =>
-                {
-                    hasMore = await RelayQueuesAsync(table, cancellationToken).ConfigureAwait(false);
-                    if (isPoll)
-                        await CleanUpAsync(table, cancellationToken).ConfigureAwait(false);
-                })
-                .ConfigureAwait(false);
+            await Database.UseAsync(RunAsync, AvoidsPool, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
             Report(null, e);
         }
 
+        IsFailing = hasFailed;
         return hasMore;
+
+        async Task RunAsync(OutboxTable table)
+        {
+            hasMore = await RelayQueuesAsync(table, cancellationToken).ConfigureAwait(false);
+            if (isPoll)
+                await CleanUpAsync(table, cancellationToken).ConfigureAwait(false);
+        }
     }
 
     private async Task<bool> RelayQueuesAsync(OutboxTable table, CancellationToken cancellationToken)
@@ -78,9 +108,8 @@ internal sealed partial class OutboxRelay(OutboxDatabase database, OutboxTarget[
         if (target is null)
         {
             // Once, because it is normal where different applications share the table.
-            bool isFirst = reportedAt.TryAdd(queue, Time.GetTimestamp());
-            if (isFirst)
-                LogUnknownQueue(targets[0].Log, database.ContextType.Name, queue);
+            if (unknownQueues.Add(queue))
+                OutboxLog.UnknownQueue(Log, Context, Database.Name, queue);
             return false;
         }
 
@@ -100,13 +129,14 @@ internal sealed partial class OutboxRelay(OutboxDatabase database, OutboxTarget[
             catch (InvalidDataException e)
             {
                 await table.MarkAsync([row.Id], OutboxTable.Unreadable, cancellationToken).ConfigureAwait(false);
-                LogUnreadable(target.Log, e, row.Id, database.ContextType.Name, queue);
+                OutboxLog.Unreadable(Log, e, row.Id, Context, Database.Name, queue);
             }
         }
 
         OutboxResult result = await target.EnqueueAsync(jobs, revision, cancellationToken).ConfigureAwait(false);
         long now = Time.GetUtcNow().ToUnixTimeMilliseconds();
         await table.MarkAsync([.. copies, .. result.Enqueued], now, cancellationToken).ConfigureAwait(false);
+        marked.AddRange(result.Enqueued.Select(row => (target, row)));
         if (result.Error is not null)
             throw result.Error;
         return rows.Count == OutboxTarget.PageSize || result.Enqueued.Count < jobs.Count;
@@ -114,11 +144,15 @@ internal sealed partial class OutboxRelay(OutboxDatabase database, OutboxTarget[
 
     private async Task CleanUpAsync(OutboxTable table, CancellationToken cancellationToken)
     {
+        await ReleaseReceiptsAsync(table, cancellationToken).ConfigureAwait(false);
+        bool searches = searchedAt is null || Time.GetElapsedTime(searchedAt.Value) >= SearchInterval;
         foreach (OutboxTarget target in targets)
         {
             try
             {
-                await target.DeleteReceiptsAsync(table.FindRelayedAsync, cancellationToken).ConfigureAwait(false);
+                await target.DeleteReleasedAsync(cancellationToken).ConfigureAwait(false);
+                if (searches)
+                    await target.DeleteReceiptsAsync(table.FindRelayedAsync, cancellationToken).ConfigureAwait(false);
             }
             catch (Exception e) when (e is PaxtorException or ObjectDisposedException)
             {
@@ -127,51 +161,32 @@ internal sealed partial class OutboxRelay(OutboxDatabase database, OutboxTarget[
             }
         }
 
+        if (searches)
+            searchedAt = Time.GetTimestamp();
         long before = (Time.GetUtcNow() - KeepRelayed).ToUnixTimeMilliseconds();
         await table.DeleteAsync(before, cancellationToken).ConfigureAwait(false);
     }
 
-    private void Report(string? queue, Exception error)
+    /// <summary>Reads the marks back, because a row-level policy can make an update do nothing.</summary>
+    private async Task ReleaseReceiptsAsync(OutboxTable table, CancellationToken cancellationToken)
     {
-        if (reportedAt.TryGetValue(queue ?? "", out long last) && Time.GetElapsedTime(last) < ReportInterval)
-            return;
-        reportedAt[queue ?? ""] = Time.GetTimestamp();
-        if (queue is null)
-            LogTableFailed(targets[0].Log, error, database.ContextType.Name);
-        else
-            LogQueueFailed(targets[0].Log, error, database.ContextType.Name, queue);
+        (OutboxTarget Target, string Row)[] rows = [.. marked];
+        marked.Clear();
+        foreach (IGrouping<OutboxTarget, string> queue in rows.GroupBy(static r => r.Target, static r => r.Row))
+        {
+            foreach (string[] ids in queue.Chunk(OutboxTarget.PageSize))
+                queue.Key.Release(await table.FindRelayedAsync(ids, cancellationToken).ConfigureAwait(false));
+        }
     }
 
-    [LoggerMessage(
-        EventId = 720,
-        Level = LogLevel.Error,
-        Message = "The job outbox of {Context} cannot be used; the node keeps trying. Check that the database is "
-            + "reachable, that a migration has created the table of modelBuilder.AddJobOutbox(), and that the user "
-            + "may select, update and delete its rows."
-    )]
-    private static partial void LogTableFailed(ILogger log, Exception error, string context);
-
-    [LoggerMessage(
-        EventId = 721,
-        Level = LogLevel.Warning,
-        Message = "The job outbox of {Context} cannot be relayed to the queue {Queue}. Its jobs wait in the table, "
-            + "and the node keeps trying."
-    )]
-    private static partial void LogQueueFailed(ILogger log, Exception error, string context, string queue);
-
-    [LoggerMessage(
-        EventId = 722,
-        Level = LogLevel.Warning,
-        Message = "The job outbox of {Context} has jobs for the queue {Queue}, which this node lacks. They wait for a "
-            + "node that calls both AddJobOutbox and AddJobQueue with that name."
-    )]
-    private static partial void LogUnknownQueue(ILogger log, string context, string queue);
-
-    [LoggerMessage(
-        EventId = 723,
-        Level = LogLevel.Error,
-        Message = "The row {Row} in the job outbox of {Context}, for the queue {Queue}, is damaged and is skipped. "
-            + "Delete it, or repair it and change its column 'relayed' from -1 to 0."
-    )]
-    private static partial void LogUnreadable(ILogger log, Exception error, string row, string context, string queue);
+    private void Report(string? queue, Exception error)
+    {
+        hasFailed = true;
+        if (!errors.Allows(queue ?? "", Time))
+            return;
+        if (queue is null)
+            OutboxLog.TableFailed(Log, error, Context, Database.Name);
+        else
+            OutboxLog.QueueFailed(Log, error, Context, Database.Name, queue);
+    }
 }

@@ -1,28 +1,39 @@
-using System.Threading.Channels;
 using System.Transactions;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.JobQueues;
 
 namespace Paxtor.EntityFrameworkCore;
 
-/// <summary>Runs an <see cref="OutboxRelay"/> after this node's saves, and at each poll.</summary>
-internal sealed class OutboxService(OutboxDatabase database, IServiceProvider services) : BackgroundService
+/// <summary>Lists an application's databases, and passes each save to the <see cref="RelayLoop"/> of its own.</summary>
+internal sealed class OutboxService : BackgroundService
 {
-    private static readonly TimeSpan ShortestDelay = TimeSpan.FromMilliseconds(5);
+    private const int PollsPerListing = 6;
 
-    private readonly OutboxTarget[] targets = [.. OutboxTarget.AllOf(services)];
-    private readonly Channel<bool> saves = Channel.CreateBounded<bool>(1);
+    private readonly OutboxSource[] sources;
+    private readonly IServiceProvider services;
+    private readonly OutboxTarget[] targets;
+    private readonly UnlistedDatabases unlisted;
+    private readonly SaveSignal unlistedSaves;
+    private volatile RelayLoops? loops;
 
-    /// <summary>The timestamp of the latest save that has left its commit to the application; 0 for none.</summary>
-    private long savedInTransactionAt;
+    public OutboxService(OutboxSource[] sources, IServiceProvider services)
+    {
+        this.sources = sources;
+        this.services = services;
+        targets = [.. OutboxTarget.AllOf(services)];
+        Time = targets.FirstOrDefault()?.Time ?? TimeProvider.System;
+        unlisted = new UnlistedDatabases(targets.FirstOrDefault()?.Log ?? NullLogger.Instance, Time);
+        unlistedSaves = new SaveSignal(Time);
+    }
 
     public TimeSpan PollInterval { get; set; } = TimeSpan.FromSeconds(5);
 
-    private TimeProvider Time => targets[0].Time;
+    private TimeProvider Time { get; }
 
-    public bool Serves(DbContext context) => database.ContextType.IsInstanceOfType(context);
+    public bool Serves(DbContext context) => sources.Any(source => source.ContextType.IsInstanceOfType(context));
 
     public void WakeAfterSave(DbContext context)
     {
@@ -32,10 +43,20 @@ internal sealed class OutboxService(OutboxDatabase database, IServiceProvider se
         context.SavedChanges += OnSaved;
     }
 
+    public OutboxCounts Count()
+    {
+        List<RelayLoop> all = loops?.Of(sources) ?? [];
+        int failing = all.Count(static loop => loop.Relay.IsFailing);
+        return new OutboxCounts(all.Count - failing, failing + sources.Sum(static s => s.Errors), unlisted.Count);
+    }
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         if (targets.Length == 0)
             return;
+        RelayLoops running = new(targets, PollInterval);
+        loops = running;
+        OutboxTelemetry.Publish(this, Count);
         try
         {
             // Another hosted service may be the one that migrates the database.
@@ -43,52 +64,61 @@ internal sealed class OutboxService(OutboxDatabase database, IServiceProvider se
             await Task.Delay(Timeout.InfiniteTimeSpan, Time, started)
                 .WaitAsync(stoppingToken)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
-            await RunAsync(stoppingToken).ConfigureAwait(false);
+            while (!stoppingToken.IsCancellationRequested)
+            {
+                await ListAsync(running, stoppingToken).ConfigureAwait(false);
+                await WaitForListingAsync(stoppingToken).ConfigureAwait(false);
+            }
         }
         catch (Exception) when (stoppingToken.IsCancellationRequested)
         {
-            // Providers report a cancelled command with their own exceptions. Its rows wait for the next relay.
+            // The application's functions may report the cancellation with their own exceptions.
+        }
+        finally
+        {
+            OutboxTelemetry.Withdraw(this);
+            await running.StopAsync().ConfigureAwait(false);
         }
     }
 
-    private async Task RunAsync(CancellationToken stoppingToken)
+    private async Task ListAsync(RelayLoops running, CancellationToken stoppingToken)
     {
-        OutboxRelay relay = new(database, targets);
-        long? polledAt = null;
-        while (!stoppingToken.IsCancellationRequested)
+        unlistedSaves.Reset();
+        long listedAt = Time.GetTimestamp();
+
+        // Each list of tenants takes effect by itself, since another may take long.
+        IEnumerable<OutboxSource[]> groups = sources
+            .Where(static source => source is not SingleSource)
+            .Select(static source => new[] { source })
+            .Append([.. sources.OfType<SingleSource>()]);
+        await Task.WhenAll(groups.Select(UpdateAsync)).ConfigureAwait(false);
+        unlisted.Resolve(running, listedAt);
+
+        async Task UpdateAsync(OutboxSource[] group)
         {
-            saves.Reader.TryRead(out _);
-            bool isPoll = polledAt is null || Time.GetElapsedTime(polledAt.Value) >= PollInterval;
-            bool hasMore = await relay.RunOnceAsync(isPoll, stoppingToken).ConfigureAwait(false);
-            if (isPoll)
-                polledAt = Time.GetTimestamp();
-            if (!hasMore)
-                await WaitForSaveAsync(NextDelay(polledAt!.Value), stoppingToken).ConfigureAwait(false);
+            List<(OutboxSource, Dictionary<string, OutboxDatabase>)> lists = [];
+            foreach (OutboxSource source in group)
+            {
+                if (await source.ListAsync(targets[0].Log, Time, stoppingToken).ConfigureAwait(false) is { } databases)
+                    lists.Add((source, databases));
+            }
+
+            running.Update(lists);
         }
     }
 
     /// <summary>
-    /// A context has no event for a commit, which may also be that of a <see cref="TransactionScope"/> or another
-    /// context. So a save in a transaction is followed by reads at doubling intervals.
+    /// A new tenant may get its first job before it is in the list. So a save to an unlisted database is followed by
+    /// listings at doubling intervals. All intervals grow with the list, each of whose tenants costs a context.
     /// </summary>
-    private TimeSpan NextDelay(long polledAt)
+    private async Task WaitForListingAsync(CancellationToken stoppingToken)
     {
-        TimeSpan untilPoll = PollInterval - Time.GetElapsedTime(polledAt);
-        long savedAt = Volatile.Read(ref savedInTransactionAt);
-        TimeSpan sinceSave = savedAt == 0 ? TimeSpan.MaxValue : Time.GetElapsedTime(savedAt);
-        TimeSpan delay = sinceSave < untilPoll ? sinceSave : untilPoll;
-        return delay < ShortestDelay ? ShortestDelay : delay;
-    }
-
-    private async Task WaitForSaveAsync(TimeSpan limit, CancellationToken stoppingToken)
-    {
-        using CancellationTokenSource timeout = new(limit, Time);
-        using CancellationTokenSource end = CancellationTokenSource.CreateLinkedTokenSource(
-            timeout.Token,
-            stoppingToken
-        );
-        Task saved = saves.Reader.WaitToReadAsync(end.Token).AsTask();
-        await saved.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        double scale = Math.Max(1, sources.Sum(static source => source.Tenants) / 1000.0);
+        TimeSpan pause = TimeSpan.FromSeconds(scale);
+        TimeSpan longest = TimeSpan.FromTicks((long)(PollInterval.Ticks * PollsPerListing * scale));
+        TimeSpan sinceSave = unlisted.SinceLatestSave;
+        Task due = unlistedSaves.WaitAsync(sinceSave < longest ? sinceSave : longest, stoppingToken);
+        await Task.WhenAll(due, Task.Delay(pause, Time, stoppingToken)).ConfigureAwait(false);
     }
 
     private void OnSaved(object? sender, SavedChangesEventArgs e)
@@ -99,8 +129,17 @@ internal sealed class OutboxService(OutboxDatabase database, IServiceProvider se
             context.Database.CurrentTransaction is not null
             || context.Database.GetEnlistedTransaction() is not null
             || Transaction.Current is not null;
-        if (isInTransaction)
-            Volatile.Write(ref savedInTransactionAt, Time.GetTimestamp());
-        saves.Writer.TryWrite(true);
+        OutboxAddress address = OutboxAddress.Of(context);
+        if (loops?.TryWake(address, isInTransaction) == true)
+            return;
+        unlisted.Add(address, context.GetType(), isInTransaction);
+        unlistedSaves.Set();
+
+        // A relay may know the database by another name, as when only the application connects through a proxy.
+        IEnumerable<OutboxSource> singles = sources
+            .OfType<SingleSource>()
+            .Where(source => source.ContextType.IsInstanceOfType(context));
+        foreach (RelayLoop loop in loops?.Of(singles) ?? [])
+            loop.Wake(isInTransaction, isCertain: false);
     }
 }

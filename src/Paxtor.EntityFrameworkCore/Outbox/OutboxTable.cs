@@ -54,6 +54,9 @@ internal sealed class OutboxTable
             );
     }
 
+    /// <summary>The table's name with its schema, if the model has one.</summary>
+    public string Name => entity.GetSchemaQualifiedTableName()!;
+
     private ISqlGenerationHelper Sql => context.GetService<ISqlGenerationHelper>();
 
     private string Table => Sql.DelimitIdentifier(entity.GetTableName()!, entity.GetSchema());

@@ -27,7 +27,15 @@ internal sealed class OutboxTarget(JobQueue queue)
     /// <summary>How long a receipt is kept if no relay finds its row marked, as in a dropped database.</summary>
     private static readonly TimeSpan ReceiptLifetime = TimeSpan.FromDays(30);
 
+    /// <summary>Each deletion invalidates the pages that all relays are reading, so it serves all databases.</summary>
+    private static readonly TimeSpan DeletionInterval = TimeSpan.FromSeconds(4);
+
     private readonly QueueKeys keys = new(queue.Name);
+
+    /// <summary>The rows whose receipts wait for deletion. Its lock also guards <see cref="deletedAt"/>.</summary>
+    private readonly List<string> released = [];
+
+    private long? deletedAt;
 
     public string Name => queue.Name;
 
@@ -59,6 +67,30 @@ internal sealed class OutboxTarget(JobQueue queue)
         long revision,
         CancellationToken cancellationToken
     ) => queue.Queues.ChangeAsync(Name, client => SubmitAsync(client, rows, revision), cancellationToken);
+
+    /// <summary>Notes rows that a database has marked, for <see cref="DeleteReleasedAsync"/>.</summary>
+    public void Release(IEnumerable<string> rows)
+    {
+        lock (released)
+            released.AddRange(rows);
+    }
+
+    /// <summary>Deletes the receipts that any database has released, unless that was done a moment ago.</summary>
+    /// <remarks>After an error, they are left to <see cref="DeleteReceiptsAsync"/>.</remarks>
+    public Task DeleteReleasedAsync(CancellationToken cancellationToken)
+    {
+        string[] rows;
+        lock (released)
+        {
+            if (released.Count == 0 || (deletedAt is { } last && Time.GetElapsedTime(last) < DeletionInterval))
+                return Task.CompletedTask;
+            deletedAt = Time.GetTimestamp();
+            rows = [.. released];
+            released.Clear();
+        }
+
+        return queue.Queues.RunAsync(node => DeleteAsync(node.Store, rows), cancellationToken);
+    }
 
     /// <summary>Deletes the receipts that are no longer needed, whichever relay has written them.</summary>
     /// <param name="findRelayed">Returns those of some rows that the caller's database has marked.</param>

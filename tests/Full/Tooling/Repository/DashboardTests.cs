@@ -28,6 +28,7 @@ public sealed partial class DashboardTests
         "paxtor_queue_state",
         "paxtor_queue_outcome",
         "paxtor_exit_kind",
+        "paxtor_outbox_state",
         "paxtor_build_version",
         "paxtor_callback_kind",
     ];
