@@ -63,11 +63,12 @@ public static class JobOutboxExtensions
     /// <param name="services">The application's services.</param>
     /// <param name="listTenants">
     /// Returns at most 100,000 tenants, within 30 seconds. It gets a new scope, and is called every 30 seconds, and
-    /// after a save to a database that it has not listed. If it fails, the previous list stays in use.
+    /// after the first save to a database that it has not listed. If it fails, the previous list stays in use.
     /// </param>
     /// <param name="createContext">
-    /// Creates a tenant's context, which the relay disposes. It gets a new scope, in which it can set the current
-    /// tenant and resolve the context. It is called for each tenant at each listing, so it should not connect.
+    /// Creates a tenant's context. It gets a new scope, in which it can set the current tenant and resolve the context.
+    /// The relay disposes the scope, and the context unless that was resolved from it. The function is called for each
+    /// tenant at each listing, so it should not connect.
     /// </param>
     /// <returns>The same services.</returns>
     /// <remarks>

@@ -6,6 +6,7 @@ namespace Paxtor.EntityFrameworkCore;
 internal sealed class ConnectionSettings
 {
     private static readonly string[] PasswordNames = ["password", "pwd", "psw"];
+    private static readonly string[] UserNames = ["username", "userid", "user", "uid"];
 
     private readonly SortedDictionary<string, string> values = new(StringComparer.Ordinal);
 
@@ -25,6 +26,8 @@ internal sealed class ConnectionSettings
     }
 
     public bool HasPassword => PasswordNames.Any(values.ContainsKey);
+
+    public string? User => UserNames.Select(Find).FirstOrDefault(static user => user is not null);
 
     public string? Find(string name) => values.GetValueOrDefault(name);
 

@@ -111,13 +111,16 @@ internal sealed class OutboxDatabase(
         AsyncServiceScope scope = services.CreateAsyncScope();
         await using (scope.ConfigureAwait(false))
         {
-            if (create is null)
+            ObservedServices observed = new(scope.ServiceProvider);
+            DbContext context = create is null ? (DbContext)observed.GetRequiredService(contextType) : create(observed);
+
+            // Disposing a pooled context twice could hit the request that has rented it in between.
+            if (observed.HasReturned(context))
             {
-                await use((DbContext)scope.ServiceProvider.GetRequiredService(contextType)).ConfigureAwait(false);
+                await use(context).ConfigureAwait(false);
                 return;
             }
 
-            DbContext context = create(scope.ServiceProvider);
             await using (context.ConfigureAwait(false))
                 await use(context).ConfigureAwait(false);
         }

@@ -151,7 +151,9 @@ internal sealed class OutboxRelay(OutboxDatabase database, OutboxTarget[] target
             try
             {
                 await target.DeleteReleasedAsync(cancellationToken).ConfigureAwait(false);
-                if (searches)
+
+                // The search also deletes old receipts, which the rows of a failing queue may still need.
+                if (searches && !failing.Contains(target.Name))
                     await target.DeleteReceiptsAsync(table.FindRelayedAsync, cancellationToken).ConfigureAwait(false);
             }
             catch (Exception e) when (e is PaxtorException or ObjectDisposedException)

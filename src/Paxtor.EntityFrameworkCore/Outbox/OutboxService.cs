@@ -108,15 +108,15 @@ internal sealed class OutboxService : BackgroundService
     }
 
     /// <summary>
-    /// A new tenant may get its first job before it is in the list. So a save to an unlisted database is followed by
-    /// listings at doubling intervals. All intervals grow with the list, each of whose tenants costs a context.
+    /// A new tenant may get its first job before it is in the list. So the first save to an unlisted database is
+    /// followed by listings at doubling intervals. All intervals grow with the list, since each tenant costs a context.
     /// </summary>
     private async Task WaitForListingAsync(CancellationToken stoppingToken)
     {
         double scale = Math.Max(1, sources.Sum(static source => source.Tenants) / 1000.0);
         TimeSpan pause = TimeSpan.FromSeconds(scale);
         TimeSpan longest = TimeSpan.FromTicks((long)(PollInterval.Ticks * PollsPerListing * scale));
-        TimeSpan sinceSave = unlisted.SinceLatestSave;
+        TimeSpan sinceSave = unlisted.SinceLatestAddition;
         Task due = unlistedSaves.WaitAsync(sinceSave < longest ? sinceSave : longest, stoppingToken);
         await Task.WhenAll(due, Task.Delay(pause, Time, stoppingToken)).ConfigureAwait(false);
     }
@@ -132,8 +132,8 @@ internal sealed class OutboxService : BackgroundService
         OutboxAddress address = OutboxAddress.Of(context);
         if (loops?.TryWake(address, isInTransaction) == true)
             return;
-        unlisted.Add(address, context.GetType(), isInTransaction);
-        unlistedSaves.Set();
+        if (unlisted.Add(address, context.GetType(), isInTransaction))
+            unlistedSaves.Set();
 
         // A relay may know the database by another name, as when only the application connects through a proxy.
         IEnumerable<OutboxSource> singles = sources

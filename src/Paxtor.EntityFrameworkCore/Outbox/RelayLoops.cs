@@ -12,7 +12,7 @@ internal sealed class RelayLoops(OutboxTarget[] targets, TimeSpan pollInterval)
     /// <summary>The loops that were removed, and may not have ended yet.</summary>
     private readonly List<Task> ending = [];
 
-    /// <summary>The loops by the key and by the name of their address. It is replaced, never changed.</summary>
+    /// <summary>The loops by the key, name and location of their address. It is replaced, never changed.</summary>
     private volatile ILookup<string, RelayLoop>? byAddress;
 
     /// <summary>Starts the loops of new databases, and stops those of databases that are no longer listed.</summary>
@@ -39,10 +39,14 @@ internal sealed class RelayLoops(OutboxTarget[] targets, TimeSpan pollInterval)
         ILookup<string, RelayLoop>? loops = byAddress;
         if (loops is null)
             return false;
-        string text = loops.Contains(address.Key) ? address.Key : address.Name;
-        foreach (RelayLoop loop in loops[text])
-            loop.Wake(isInTransaction, isCertain: true);
-        return loops.Contains(text);
+        RelayLoop[] found = [.. loops[loops.Contains(address.Key) ? address.Key : address.Name]];
+
+        // A relay may have a login of its own. But where several logins share a location, each has its own table.
+        if (found.Length == 0 && loops[address.Location].Count() == 1)
+            found = [.. loops[address.Location]];
+        foreach (RelayLoop loop in found)
+            loop.Wake(isInTransaction, isCertain: found.Length == 1);
+        return found.Length > 0;
     }
 
     public List<RelayLoop> Of(IEnumerable<OutboxSource> sources)
@@ -61,8 +65,12 @@ internal sealed class RelayLoops(OutboxTarget[] targets, TimeSpan pollInterval)
         }
     }
 
-    private static (string Text, RelayLoop Loop)[] EntriesOf(RelayLoop loop) =>
-        loop.Relay.Database.Address is { } address ? [(address.Key, loop), (address.Name, loop)] : [];
+    private static IEnumerable<(string Text, RelayLoop Loop)> EntriesOf(RelayLoop loop)
+    {
+        OutboxAddress? address = loop.Relay.Database.Address;
+        string[] texts = address is null ? [] : [address.Key, address.Name, address.Location];
+        return texts.Distinct(StringComparer.Ordinal).Select(text => (text, loop));
+    }
 
     private void Update(OutboxSource source, Dictionary<string, OutboxDatabase> databases)
     {

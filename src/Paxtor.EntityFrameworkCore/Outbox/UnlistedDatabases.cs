@@ -12,7 +12,7 @@ internal sealed class UnlistedDatabases(ILogger log, TimeProvider time)
 
     private readonly Lock gate = new();
     private readonly Dictionary<string, Entry> byName = new(StringComparer.Ordinal);
-    private long? savedAt;
+    private long? addedAt;
 
     /// <summary>The number of those that have been reported.</summary>
     public int Count
@@ -24,30 +24,35 @@ internal sealed class UnlistedDatabases(ILogger log, TimeProvider time)
         }
     }
 
-    public TimeSpan SinceLatestSave
+    /// <summary>The time since the first save to the latest of them.</summary>
+    public TimeSpan SinceLatestAddition
     {
         get
         {
             lock (gate)
-                return byName.Count == 0 ? TimeSpan.MaxValue : time.GetElapsedTime(savedAt!.Value);
+                return byName.Count == 0 ? TimeSpan.MaxValue : time.GetElapsedTime(addedAt!.Value);
         }
     }
 
-    public void Add(OutboxAddress address, Type contextType, bool isInTransaction)
+    /// <summary>Records a save, and returns whether it is the first to that database.</summary>
+    public bool Add(OutboxAddress address, Type contextType, bool isInTransaction)
     {
         lock (gate)
         {
-            savedAt = time.GetTimestamp();
+            long now = time.GetTimestamp();
+            bool isNew = !byName.ContainsKey(address.Name);
             if (!byName.TryGetValue(address.Name, out Entry? entry))
             {
                 if (byName.Count == MaxCount)
                     byName.Remove(byName.MinBy(static pair => pair.Value.SavedAt).Key);
-                entry = new Entry(address, contextType.Name, savedAt.Value);
+                entry = new Entry(address, contextType.Name, now);
                 byName.Add(address.Name, entry);
+                addedAt = now;
             }
 
-            entry.SavedAt = savedAt.Value;
+            entry.SavedAt = now;
             entry.WasInTransaction |= isInTransaction;
+            return isNew;
         }
     }
 

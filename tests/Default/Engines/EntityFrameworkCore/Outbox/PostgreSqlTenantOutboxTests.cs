@@ -1,5 +1,6 @@
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 using Paxtor.JobQueues;
 using Paxtor.Tests.PostgreSql;
@@ -110,6 +111,53 @@ public sealed class PostgreSqlTenantOutboxTests(PostgreSqlServer server) : Tenan
     }
 
     [Fact, Trait("Run", "Full")]
+    public async Task SchemaPerLogin_IsRelayedOrReportedSeparately()
+    {
+        await CreateAsync("main");
+        string[] users = [.. Enumerable.Range(0, 3).Select(i => $"{prefix}u{i}")];
+        await using PostOffice owner = Open("main");
+        foreach (string user in users)
+        {
+            string sql =
+                $"CREATE ROLE {user} LOGIN SUPERUSER; CREATE SCHEMA {user}; "
+                + $"CREATE TABLE {user}.paxtor_outbox (LIKE public.paxtor_outbox INCLUDING ALL)";
+            await owner.Database.ExecuteSqlRawAsync(sql);
+        }
+
+        Catalog = users[..2];
+        OutboxApp app = await StartAsync(s => s.AddJobOutbox(ListAsync, (_, user) => Create(user)));
+        foreach (string user in users[1..])
+        {
+            await using PostOffice db = Create(user);
+            db.Enqueue(app.Queue, new Mail(user));
+            await db.SaveChangesAsync();
+        }
+
+        Assert.Equal(users[1], (await app.NextAsync()).Text);
+        await UntilAsync(app, new OutboxCounts(Relayed: 2, Failing: 0, Unlisted: 1));
+        await app.Log.UntilAsync($"user '{users[2]}'");
+
+        PostOffice Create(string user)
+        {
+            string text = ConnectionStringOf("main").Replace("ID=postgres", $"ID={user}", StringComparison.Ordinal);
+            return new PostOffice(new DbContextOptionsBuilder<PostOffice>().UseNpgsql(text).Options);
+        }
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Context_IsDisposedOnce_WhetherItsScopeOrTheRelayOwnsIt(bool isScoped)
+    {
+        CountedOffice context = new(ConnectionStringOf("main"));
+        await using ServiceProvider services = new ServiceCollection().AddScoped(_ => context).BuildServiceProvider();
+        await OutboxDatabase
+            .Of(services, s => isScoped ? s.GetRequiredService<CountedOffice>() : context)
+            .LocateAsync();
+        Assert.Equal(1, context.Disposals);
+    }
+
+    [Fact, Trait("Run", "Full")]
     public async Task PasswordAfterAWrongSeparator_IsNotInTheName()
     {
         DbContextOptionsBuilder<PostOffice> options = new();
@@ -187,6 +235,22 @@ public sealed class PostgreSqlTenantOutboxTests(PostgreSqlServer server) : Tenan
 
         protected override void OnModelCreating(ModelBuilder modelBuilder) =>
             modelBuilder.HasDefaultSchema(schema).AddJobOutbox();
+    }
+
+    private sealed class CountedOffice(string connectionString) : DbContext
+    {
+        public int Disposals { get; private set; }
+
+        public override ValueTask DisposeAsync()
+        {
+            Disposals++;
+            return base.DisposeAsync();
+        }
+
+        protected override void OnConfiguring(DbContextOptionsBuilder optionsBuilder) =>
+            optionsBuilder.UseNpgsql(connectionString);
+
+        protected override void OnModelCreating(ModelBuilder modelBuilder) => modelBuilder.AddJobOutbox();
     }
 
     private sealed class ModelPerSchema : IModelCacheKeyFactory

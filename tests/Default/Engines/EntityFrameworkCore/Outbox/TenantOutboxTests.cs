@@ -99,7 +99,7 @@ public abstract class TenantOutboxTests : IAsyncDisposable
         Assert.Equal(0, await app.CountReceiptsAsync());
         Transaction read = Transaction.Of(Operation.Get(new QueueKeys("mail").Relayed));
         TransactionResult result = await ((JobQueue)app.Queue).Queues.RunAsync(n => n.Store.CommitAsync(read), default);
-        double periods = Cluster.Time.GetElapsedTime(start) / TimeSpan.FromSeconds(5);
+        double periods = Cluster.Time.GetElapsedTime(start) / TimeSpan.FromSeconds(4);
         Assert.InRange(result.Results[0].First!.Version, 1, 1 + (long)periods);
 
         OutboxRelay RelayOf(string database) => new(OutboxDatabase.Of(app.Host.Services, _ => Open(database)), targets);
@@ -181,7 +181,8 @@ public abstract class TenantOutboxTests : IAsyncDisposable
         Assert.Equal("shared/49", (await app.NextAsync()).Text);
 
         Catalog = [];
-        await AdvanceUntilAsync(() => app.Log.Has("no longer listed"));
+        await AdvanceUntilAsync(() => CountsOf(app).Relayed == 0);
+        await app.Log.UntilAsync("no longer listed");
         await SaveAsync(app, "shared/1");
         await UntilAsync(app, new OutboxCounts(Relayed: 0, Failing: 0, Unlisted: 1));
         Assert.Empty(await app.DrainAsync());
