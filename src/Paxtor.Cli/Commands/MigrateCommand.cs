@@ -31,7 +31,8 @@ internal static class MigrateCommand
         Writes everything that a cluster stores to a file, for 'paxtor migrate import'.
 
         It refuses while an application uses the cluster. If the application's nodes are the voters, run 'paxtor node'
-        on their data directories instead. The cluster's data is not changed.
+        on their data directories instead. The cluster's data is not changed. The file is a point-in-time snapshot:
+        if a change during the export prevents that, nothing is written.
 
         Exit codes: 0 written; 64 usage error; 69 no quorum; 74 the file exists or cannot be written; 75 other nodes
         use the cluster; 77 access denied for this credential; 78 invalid configuration.
@@ -84,15 +85,18 @@ internal static class MigrateCommand
     private static async Task<int> ExportAsync(ClientCall call, string path)
     {
         await RequireUnusedAsync(call, "exported").ConfigureAwait(false);
-        DateTimeOffset takenAt = TimeProvider.System.GetUtcNow();
-        StoreSnapshot state = await call
-            .Node.OnStoreAsync(StoreBackup.ReadAsync)
-            .WaitAsync(call.Stop)
-            .ConfigureAwait(false);
+        StoreBackup backup = await call.Node.ReadBackupAsync(call.Stop).ConfigureAwait(false);
         await RequireUnusedAsync(call, "exported").ConfigureAwait(false);
+        // The two checks miss a node or a command that comes and goes between them.
+        if (!backup.IsOneMoment)
+            return Output.Fail(
+                ExitCodes.Busy,
+                $"nothing was exported: {Describe(call)} was changed during the export. Stop all applications, "
+                    + "commands and cron jobs that use it, then repeat the export."
+            );
         try
         {
-            BackupFile.Write(path, takenAt, state.Revision, state.Encode());
+            backup.Write(path);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
         {
@@ -100,8 +104,8 @@ internal static class MigrateCommand
         }
 
         Output.Line($"Exported {Describe(call)} to {path}.");
-        PrintContents(state);
-        if (!state.Records.Any(static r => r.Lease == 0))
+        PrintContents(backup.State);
+        if (!backup.State.Records.Any(static r => r.Lease == 0))
             Output.Warn("this cluster has no data. If you expected some, correct --cluster or etcd's prefix.");
         return ExitCodes.Ok;
     }

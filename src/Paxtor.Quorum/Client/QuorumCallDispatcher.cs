@@ -267,7 +267,7 @@ internal sealed class QuorumCallDispatcher(EventLoop loop, VoterSet voters, Quor
             case CallKind.RevokeLease:
                 StoreCodec.WriteRevokeLease(payload, call.Lease);
                 break;
-            case CallKind.Members or CallKind.ChangeMembers or CallKind.Report:
+            case CallKind.Members or CallKind.ChangeMembers or CallKind.Report or CallKind.Backup:
                 payload.Raw(call.Exchange!.Request.Span);
                 break;
             default:

@@ -242,6 +242,25 @@ internal sealed partial class QuorumStore : ICoordinationStore, IStoreStatus, IN
         }
     }
 
+    /// <summary>Asks the leader for a page of a backup. On the loop.</summary>
+    /// <param name="reader">A random number that identifies the backup.</param>
+    /// <param name="previous">The previous page; null to have the leader capture its store.</param>
+    /// <returns>The page. Null if the leader, or a voter on the way to it, runs an older version.</returns>
+    /// <exception cref="NoQuorumException">There is no quorum.</exception>
+    public async ValueTask<BackupPage?> ReadBackupPageAsync(ulong reader, BackupPage? previous)
+    {
+        BackupExchange exchange = new(reader, previous);
+        try
+        {
+            await Submit(CallKind.Backup, null, default, default, refusal: null, exchange).Task.ConfigureAwait(false);
+            return exchange.Answer;
+        }
+        catch (InvalidStoreRequestException)
+        {
+            return null;
+        }
+    }
+
     /// <inheritdoc/>
     public IWatch Watch(WatchRequest request, IWatchObserver observer)
     {

@@ -19,6 +19,7 @@ internal enum CallKind
     Members,
     ChangeMembers,
     Report,
+    Backup,
 }
 
 /// <summary>A call of the store: its request, its result, and the continuation of its caller.</summary>
@@ -66,7 +67,8 @@ internal sealed class StoreCall(EventLoop loop)
     /// Whether a second copy could do harm. A second renewal of a lease does none, because the caller counts the time
     /// to live from its call.
     /// </summary>
-    public bool IsMutating => Kind is not (CallKind.Read or CallKind.KeepAlive or CallKind.Members or CallKind.Report);
+    public bool IsMutating =>
+        Kind is not (CallKind.Read or CallKind.KeepAlive or CallKind.Members or CallKind.Report or CallKind.Backup);
 
     /// <summary>The operation that is sent to the voter.</summary>
     public RequestOperation Operation =>
@@ -77,6 +79,7 @@ internal sealed class StoreCall(EventLoop loop)
             CallKind.Members => RequestOperation.Members,
             CallKind.ChangeMembers => RequestOperation.ChangeMembers,
             CallKind.Report => RequestOperation.Report,
+            CallKind.Backup => RequestOperation.Backup,
             _ => RequestOperation.Write,
         };
 

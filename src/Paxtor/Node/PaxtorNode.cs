@@ -223,22 +223,28 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// fencing tokens exceed the earlier ones.
     /// </summary>
     /// <remarks>
-    /// <para>The backup is a linearizable snapshot of everything that does not belong to a session, except that
-    /// different states may be from different moments. States in an <c>IStateStore</c> are not included, so back up
-    /// that store separately.</para>
+    /// <para>The backup is a linearizable snapshot of everything that does not belong to a session. A job that was
+    /// running runs again after a restore. States in an <c>IStateStore</c> are not included, so back up that store
+    /// separately. The call waits while another backup is being read.</para>
+    /// <para>Voters of older versions cannot take a snapshot. With them, the records may be from different moments if
+    /// they change during the call, and the node then logs a warning.</para>
     /// <para>The file gets its name only when it is complete and synced to disk.</para>
     /// </remarks>
     /// <param name="file">The new file. It must not exist.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <returns>The revision of the store in the backup.</returns>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
-    /// <exception cref="LimitReachedException">The keys changed too fast for a consistent snapshot.</exception>
+    /// <exception cref="LimitReachedException">Leader changes or stalls kept interrupting the backup.</exception>
     /// <exception cref="InvalidOperationException">
     /// The node has not started, or does not use the embedded quorum. Back up other engines with their own tools.
     /// </exception>
     /// <exception cref="IOException">The file exists or cannot be written.</exception>
     public Task<long> BackupAsync(string file, CancellationToken cancellationToken = default) =>
         StoreBackup.WriteAsync(Started, file, cancellationToken);
+
+    /// <inheritdoc cref="StoreBackup.ReadAsync"/>
+    internal Task<StoreBackup> ReadBackupAsync(CancellationToken cancellationToken) =>
+        StoreBackup.ReadAsync(Started, cancellationToken);
 
     /// <summary>The failure that ended the node.</summary>
     internal NodeFailure? Failure => Runtime?.Failure;

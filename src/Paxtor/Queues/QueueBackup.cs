@@ -4,7 +4,11 @@ using Paxtor.Foundation.Wire;
 
 namespace Paxtor.JobQueues;
 
-/// <summary>Makes consistent queues of job records that a backup has read at different moments.</summary>
+/// <summary>Makes the queues of a backup from their jobs' records. Jobs that were running are ready again.</summary>
+/// <remarks>
+/// The stored indexes are not used: a cluster restored from an older command's backup has none, and voters of older
+/// versions return records of different moments.
+/// </remarks>
 internal static class QueueBackup
 {
     /// <summary>Returns all given records, with the indexes, gates and counts of the jobs among them.</summary>
@@ -71,8 +75,8 @@ internal static class QueueBackup
     }
 
     /// <summary>
-    /// Admits only the first job of each key; its worker admits more. The records cannot be trusted in this: with a
-    /// limit of one, a backup may have seen two consecutive jobs running, or neither.
+    /// Admits only the first job of each key; its worker admits more. With a limit of one, records of different moments
+    /// may show two consecutive jobs running, or neither.
     /// </summary>
     private static StoredJob Requeue(StoredJob job, HashSet<string> keysWithTurn)
     {

@@ -10,7 +10,7 @@ namespace Paxtor.State;
 /// Protobuf, so that fields can be added.
 /// </summary>
 /// <remarks>
-/// State and reminders share a record, so that one transaction changes both and a backup can read each record on its
+/// State and reminders share a record, so that one transaction changes both and an export can read each record on its
 /// own. Deleting a state leaves an empty record until the actor exits. If it were removed at once, a late copy of the
 /// first save, which expects no record, would bring the state back.
 /// </remarks>

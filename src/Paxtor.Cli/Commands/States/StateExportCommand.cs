@@ -9,10 +9,10 @@ internal static class StateExportCommand
     private const string Description = """
         Writes all states and reminders to standard output, one line of JSON per actor.
 
-        Each line is consistent, but the export is not a point-in-time snapshot: stop the application first if you need
-        one. A backup ('paxtor backup') also contains the states. Use an export to move selected states. It omits
-        permanent actors, job queues, the pauses and history of scheduled jobs, and fencing tokens: to switch engines,
-        use 'paxtor migrate'.
+        Each line is consistent, but the export is not a point-in-time snapshot: if you need one, stop the application
+        first, or take a backup ('paxtor backup'), which also contains the states. Use an export to move selected
+        states. It omits permanent actors, job queues, the pauses and history of scheduled jobs, and fencing tokens: to
+        switch engines, use 'paxtor migrate'.
 
         Exit codes: 0 all exported; 64 usage error; 65 unreadable records were skipped; 69 no quorum; 74 the output
         cannot be written; 78 invalid configuration; 141 the pipe was closed.

@@ -15,11 +15,14 @@ internal static class BackupCommand
         cluster can no longer be started. 'paxtor restore' creates a new cluster from the file. Locks and sessions are
         not included, because they belong to running nodes.
 
+        The backup is a point-in-time snapshot, also of a busy cluster. Voters of older versions cannot take one: the
+        command then warns if the data changed while it was read.
+
         With --data, choose the voter with the most recent log (the LOG column of 'paxtor status'). Other voters may be
         missing the latest changes.
 
-        Exit codes: 0 written; 64 usage error; 69 no quorum; 74 the file or directory cannot be used; 78 invalid
-        configuration.
+        Exit codes: 0 written; 64 usage error; 65 interrupted repeatedly, as by leader changes; 69 no quorum; 74 the
+        file or directory cannot be used; 78 invalid configuration.
 
         Examples:
           paxtor backup /backup/paxtor-monday --secret-file paxtor.secret \
@@ -50,9 +53,13 @@ internal static class BackupCommand
             else
             {
                 PaxtorOptions options = ClusterOptions.ReadToAsk(ProjectSettings.Load(parsed));
-                revision = await client
-                    .RunAsync(parsed, options, audit: false, stop, call => call.Node.BackupAsync(path, stop))
+                StoreBackup backup = await client
+                    .RunAsync(parsed, options, audit: false, stop, call => call.Node.ReadBackupAsync(stop))
                     .ConfigureAwait(false);
+                backup.Write(path);
+                revision = backup.State.Revision;
+                if (!backup.IsOneMoment)
+                    Output.Warn($"the backup {path} {StoreBackup.MixedMoments}");
             }
 
             await Console.Out.WriteLineAsync($"Backed up revision {revision} to {path}.").ConfigureAwait(false);

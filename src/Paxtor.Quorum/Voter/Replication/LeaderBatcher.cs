@@ -73,7 +73,7 @@ internal sealed class LeaderBatcher(
     /// <summary>Checks a request, and adds it to the batch of this turn.</summary>
     /// <param name="origin">The origin of the request.</param>
     /// <param name="operation">The operation that its frame names.</param>
-    /// <param name="request">The encoded <c>StoreRequest</c>.</param>
+    /// <param name="request">The encoded <c>StoreRequest</c> or <c>BackupQuestion</c>.</param>
     /// <param name="router">Routes requests that cannot be proposed.</param>
     public void Accept(
         in RequestOrigin origin,
@@ -82,7 +82,9 @@ internal sealed class LeaderBatcher(
         RequestRouter router
     )
     {
-        if (!StoreCodec.Check(request, options.Limits, out StoreRequestKind kind, out string? refusal))
+        if (operation == RequestOperation.Backup)
+            AcceptRead(origin, operation, request);
+        else if (!StoreCodec.Check(request, options.Limits, out StoreRequestKind kind, out string? refusal))
             responder.Answer(origin, ResponseStatus.Invalid, refusal);
         else if (operation != OperationOf(kind))
             responder.Answer(origin, ResponseStatus.Invalid, $"A request of kind {kind} was sent as {operation}.");

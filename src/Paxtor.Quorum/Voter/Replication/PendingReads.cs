@@ -123,7 +123,7 @@ internal sealed class PendingReads(Responder responder)
 
 /// <summary>A read or keep-alive that waits for its round.</summary>
 /// <param name="Origin">The origin of the request.</param>
-/// <param name="Operation">Read or keep-alive.</param>
+/// <param name="Operation">Read, backup or keep-alive.</param>
 /// <param name="Offset">The offset of the request in the buffer of the round.</param>
 /// <param name="Length">The length of the request.</param>
 internal readonly record struct ReadItem(RequestOrigin Origin, RequestOperation Operation, int Offset, int Length);

@@ -26,6 +26,7 @@ internal sealed class RaftDriver
     private readonly LeaseCommands leaseCommands;
     private readonly LeaderBatcher batcher;
     private readonly SnapshotTaker taker;
+    private readonly BackupSource backups;
     private readonly RaftOutput output = new();
     private readonly ProtoWriter response = new(1024);
     private readonly ProtoWriter entries = new(4096);
@@ -80,6 +81,7 @@ internal sealed class RaftDriver
             refusals
         );
         taker = new SnapshotTaker(options, clock, raft, machine, worker, logger);
+        backups = new BackupSource(options, clock, machine, responder, logger);
         SnapshotsOut = new SnapshotSender(options, clock, raft, outbox, worker, logger);
         SnapshotsIn = new SnapshotInstaller(options, raft, machine, outbox);
     }
@@ -172,6 +174,7 @@ internal sealed class RaftDriver
         Disk.Tick(now, stoodStill > 0);
         CheckLogs();
         SnapshotsOut.Tick();
+        backups.Tick();
         Writes.Sweep(now);
         Reads.Sweep(now);
         leaseCommands.Sweep(now);
@@ -425,6 +428,7 @@ internal sealed class RaftDriver
         Reads.StopLeading();
         leaseCommands.Stop("The leader was replaced while it was revoking the lease.");
         SnapshotsOut.CancelAll();
+        backups.StopLeading();
         ledTerm = Raft.Role == RaftRole.Leader ? Raft.Term : 0;
     }
 
@@ -519,6 +523,12 @@ internal sealed class RaftDriver
     private void Serve(in ReadItem item, ReadOnlySpan<byte> request, RequestRouter router)
     {
         response.Clear();
+        if (item.Operation == RequestOperation.Backup)
+        {
+            backups.Answer(item.Origin, request, response);
+            return;
+        }
+
         if (item.Operation == RequestOperation.Read)
         {
             machine.Read(request, response);

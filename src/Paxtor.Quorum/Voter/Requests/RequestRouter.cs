@@ -40,7 +40,7 @@ internal sealed class RequestRouter(
 
     /// <summary>
     /// Returns the message of an answer. If the voter does not know the operation, the message names it. Only people
-    /// who ask about the members see it: a report is left out without a message.
+    /// who ask about the members see it: reports and backups do without the operation.
     /// </summary>
     public static string? Explain(string? message, string voter) =>
         message?.StartsWith(UnknownOperation, StringComparison.Ordinal) == true ? TooOld(voter) : message;
@@ -50,7 +50,7 @@ internal sealed class RequestRouter(
     {
         if (frame.Id == 0)
             throw new WireFormatException("a request has no id");
-        if (frame.Operation is < RequestOperation.Write or > RequestOperation.Report)
+        if (frame.Operation is < RequestOperation.Write or > RequestOperation.Backup)
         {
             outbox.Answer(
                 from,
@@ -300,6 +300,7 @@ internal sealed class RequestRouter(
             origin.Client is not { IsLimited: true } client
             || operation
                 is RequestOperation.Read
+                    or RequestOperation.Backup
                     or RequestOperation.Members
                     or RequestOperation.ChangeMembers
                     or RequestOperation.Report

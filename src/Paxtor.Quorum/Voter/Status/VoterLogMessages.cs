@@ -82,6 +82,12 @@ internal static partial class VoterLogMessages
     [LoggerMessage(16, LogLevel.Information, "{Note}")]
     public static partial void Recovery(ILogger logger, string note);
 
+    [LoggerMessage(35, LogLevel.Information, "Serving a backup of revision {Revision}.")]
+    public static partial void BackupBegun(ILogger logger, long revision);
+
+    [LoggerMessage(36, LogLevel.Warning, "The backup of revision {Revision} is abandoned: {Reason}.")]
+    public static partial void BackupAbandoned(ILogger logger, long revision, string reason);
+
     [LoggerMessage(17, LogLevel.Information, "This voter is shutting down, and transfers leadership to {Target}.")]
     public static partial void Leaving(ILogger logger, string target);
 

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
 using Paxtor.JobQueues;
@@ -8,21 +9,20 @@ using Paxtor.Store;
 
 namespace Paxtor.Node;
 
-/// <summary>
-/// Takes a backup of a running cluster as its client: all keys that are attached to no lease. A key with a lease
-/// belongs to a session. No session outlives the cluster, so a restore would drop the key.
-/// </summary>
-internal static class StoreBackup
+/// <summary>A backup of a running cluster, taken as its client.</summary>
+internal sealed partial class StoreBackup(StoreSnapshot state, DateTimeOffset takenAt, bool isOneMoment)
 {
-    private const int TriesMax = 20;
+    /// <summary>What to tell the user about a backup of the embedded quorum that may not be one moment.</summary>
+    public const string MixedMoments =
+        "may not be a point-in-time snapshot, because a voter runs an older version and the data changed while it was "
+        + "read. It can lack jobs, and its states can be from different moments. Upgrade all voters, or stop the "
+        + "application, and take another backup.";
 
-    /// <summary>All keys but those of states and reminders.</summary>
-    private static readonly KeyRange[] Others =
-    [
-        KeyRange.Between(new StoreKey(new byte[] { 0 }), StateKeys.All),
-        KeyRange.Between(KeyRange.Prefix(StateKeys.All).End, StateKeys.Wakes),
-        KeyRange.From(KeyRange.Prefix(StateKeys.Wakes).End),
-    ];
+    /// <summary>The state from which a new cluster can start.</summary>
+    public StoreSnapshot State => state;
+
+    /// <summary>See <see cref="StoreReading.IsOneMoment"/>.</summary>
+    public bool IsOneMoment => isOneMoment;
 
     /// <summary>See <see cref="PaxtorNode.BackupAsync"/>.</summary>
     public static async Task<long> WriteAsync(NodeRuntime node, string file, CancellationToken cancellationToken)
@@ -31,65 +31,45 @@ internal static class StoreBackup
             throw new InvalidOperationException(
                 $"This node uses the engine {engine.Name}. Create the backup with the tools of {engine.Name}."
             );
+        StoreBackup backup = await ReadAsync(node, cancellationToken).ConfigureAwait(false);
+        backup.Write(file);
+        if (!backup.IsOneMoment)
+            LogMixedMoments(node.Log, file);
+        return backup.State.Revision;
+    }
+
+    /// <summary>Reads the cluster, on any engine.</summary>
+    /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
+    /// <exception cref="LimitReachedException">It was interrupted too often.</exception>
+    public static async Task<StoreBackup> ReadAsync(NodeRuntime node, CancellationToken cancellationToken)
+    {
         DateTimeOffset takenAt = node.Loop.Time.GetUtcNow();
         try
         {
-            StoreSnapshot state = await node.OnStoreAsync(ReadAsync).WaitAsync(cancellationToken).ConfigureAwait(false);
-            BackupFile.Write(file, takenAt, state.Revision, state.Encode());
-            return state.Revision;
+            StoreReading reading = await node.OnStoreAsync(store => StoreReading.ReadAsync(store, cancellationToken))
+                .WaitAsync(cancellationToken)
+                .ConfigureAwait(false);
+            return new StoreBackup(StateOf(reading), takenAt, reading.IsOneMoment);
         }
-        catch (NoQuorumException e)
+        catch (StoreException e) when (StoreErrors.HasPublic(e))
         {
             throw StoreErrors.ToPublic(e, "There is no quorum to read the cluster's state.");
         }
     }
 
-    /// <summary>Reads the state, on the loop.</summary>
-    /// <remarks>
-    /// <para>The keys are read in pages, which are from different revisions. So they are read twice. A key with the
-    /// same mod revision both times had it all the time in between. So if all keys are equal, this was the state at the
-    /// moment when the first reading ended.</para>
-    /// <para>States may be saved all the time, so two readings would never be equal. But each record is whole in
-    /// itself, and one reading is enough. The indexes of reminders and queues are not read. They are made from the
-    /// records, as they would not fit records that were read at another moment.</para>
-    /// </remarks>
-    /// <exception cref="NoQuorumException">There is no quorum.</exception>
-    /// <exception cref="LimitReachedException">The keys changed too fast to read them at one moment.</exception>
-    public static async ValueTask<StoreSnapshot> ReadAsync(ICoordinationStore store)
+    /// <summary>
+    /// Adds the indexes of queues and reminders to the records. That takes seconds for a million, so call it off the
+    /// loop, which also renews the node's session and may run a voter.
+    /// </summary>
+    public static StoreSnapshot StateOf(StoreReading reading)
     {
-        List<KeyValue> keys = await ReadOthersAsync(store).ConfigureAwait(false);
-        (List<KeyValue> states, long revision) = await store
-            .ScanAsync(KeyRange.Prefix(StateKeys.All), HasNoLease)
-            .ConfigureAwait(false);
-        keys.AddRange(QueueBackup.Complete(states, revision));
-        keys.AddRange(states.Select(WakeOf).OfType<KeyValue>());
-        return InitialStateFromBackup.StateOf(revision, keys.OrderBy(static k => k.Key));
+        List<KeyValue> keys = QueueBackup.Complete(reading.Records, reading.Revision);
+        keys.AddRange(reading.Records.Select(WakeOf).OfType<KeyValue>());
+        return InitialStateFromBackup.StateOf(reading.Revision, keys.OrderBy(static k => k.Key));
     }
 
-    private static async ValueTask<List<KeyValue>> ReadOthersAsync(ICoordinationStore store)
-    {
-        List<KeyValue>? first = null;
-        for (int i = 0; i <= TriesMax; i++)
-        {
-            List<KeyValue> second = [];
-            foreach (KeyRange range in Others)
-                second.AddRange((await store.ScanAsync(range, HasNoLease).ConfigureAwait(false)).Items);
-            if (
-                first
-                    ?.Select(static k => (k.Key, k.ModRevision))
-                    .SequenceEqual(second.Select(static k => (k.Key, k.ModRevision))) == true
-            )
-                return first;
-            first = second;
-        }
-
-        throw new LimitReachedException(
-            $"The keys of the cluster changed during each of {TriesMax} attempts to read them. Retry when the cluster "
-                + "is less busy, or back up a stopped voter."
-        );
-    }
-
-    private static bool HasNoLease(KeyValue item) => item.Lease.IsNone;
+    /// <inheritdoc cref="BackupFile.Write" path="/exception"/>
+    public void Write(string file) => BackupFile.Write(file, takenAt, state.Revision, state.Encode());
 
     /// <summary>Returns the key that wakes a name for the earliest reminder in its record; null for none.</summary>
     private static KeyValue? WakeOf(KeyValue record)
@@ -107,4 +87,7 @@ internal static class StoreBackup
             return null; // The backup keeps the record as it is. No node can read it, so none could handle a reminder.
         }
     }
+
+    [LoggerMessage(EventId = 695, Level = LogLevel.Warning, Message = "The backup {File} " + MixedMoments)]
+    private static partial void LogMixedMoments(ILogger logger, string file);
 }

@@ -87,8 +87,8 @@ public sealed class MigrateCommandTests : IDisposable
 
     private static async Task<(StoreKey Key, string Value)[]> RecordsAsync(SingleNode single) =>
         [
-            .. (await single.Node.OnStoreAsync(StoreBackup.ReadAsync))
-                .Records.Where(static r => r.Key[0] != 0)
+            .. (await single.Node.ReadBackupAsync(CancellationToken.None))
+                .State.Records.Where(static r => r.Key[0] != 0)
                 .Select(static r => (StoreKey.Copy(r.Key), Convert.ToBase64String(r.Value))),
         ];
 }

@@ -24,7 +24,7 @@ internal static class ClusterAssert
     {
         Assert.Equal(
             Records(StoreSnapshotReader.Read(BackupFile.Read(fixture["migration"]).State)),
-            Records(await observer.OnStoreAsync(StoreBackup.ReadAsync))
+            Records((await observer.ReadBackupAsync(CancellationToken.None)).State)
         );
 
         static IEnumerable<string> Records(StoreSnapshot store) =>

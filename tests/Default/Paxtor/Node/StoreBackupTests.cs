@@ -27,7 +27,9 @@ public sealed class StoreBackupTests
                 foreach (LockKey name in names)
                     await store.CommitAsync(Save(name, null, record));
                 Task saving = SaveAllAsync(store, record);
-                backup = await StoreBackup.ReadAsync(store);
+                StoreReading reading = await StoreReading.ReadAsync(store, CancellationToken.None);
+                Assert.False(reading.IsOneMoment);
+                backup = StoreBackup.StateOf(reading);
                 await saving;
             })
             .WaitAsync(Wait.Limit);

@@ -1,5 +1,6 @@
 using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
+using Paxtor.Quorum.Client;
 using Paxtor.Quorum.History;
 using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.StateMachine;
@@ -93,9 +94,22 @@ internal static class QuorumParsers
             new ReportQuestion("v1@sim 4711", 12).ToBytes()
         ),
         new("report", static input => Parser.Unless<WireFormatException>(() => VoterReport.Read(input)), Report()),
+        new(
+            "question for a backup",
+            static input => Parser.Unless<WireFormatException>(() => BackupQuestionProto.Read(input)),
+            new BackupQuestionProto(4711, 12, 3).ToArray()
+        ),
+        new("backup page", static input => Parser.Unless<WireFormatException>(() => BackupPage.Read(input)), Page()),
         new("notes", static input => LogNote.TryRead(input), Note.ToTransaction().Then[0].Range.Start.Span.ToArray()),
         new("snapshots", Snapshots, Join(Machine().Capture().Encode())) { ExtraBytes = 1 << 20 },
     ];
+
+    private static byte[] Page() =>
+        Parser.Written(static writer =>
+        {
+            new BackupPageProto(BackupStatus.More, 12, 3).Write(writer);
+            StoreCodec.WriteKeyValue(writer, BackupPageProto.KeysField, new StoreRecord("k"u8, "v"u8, 2, 3, 2, 0));
+        });
 
     private static byte[] Report() =>
         Parser.Written(static writer =>

@@ -57,7 +57,8 @@ internal sealed class QueueConsistency(RunState run, QueueAudit audit)
 
     public async Task CheckBackupAsync(ICoordinationStore store)
     {
-        StoreSnapshot backup = await Paxtor.Node.StoreBackup.ReadAsync(store).ConfigureAwait(false);
+        Node.StoreReading reading = await Node.StoreReading.ReadAsync(store, default).ConfigureAwait(false);
+        StoreSnapshot backup = Node.StoreBackup.StateOf(reading);
         CheckBackup([.. backup.Records.Select(static record => record.ToKeyValue())]);
         run.Counts.Add("backups read");
     }
