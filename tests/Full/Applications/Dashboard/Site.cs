@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Playwright;
+using Paxtor.Dashboard.Tests.JobQueues;
 using Paxtor.JobQueues;
 using Warehouse;
 

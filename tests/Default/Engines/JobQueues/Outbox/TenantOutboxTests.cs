@@ -8,7 +8,7 @@ using Paxtor.Coordination;
 using Paxtor.JobQueues;
 using Paxtor.Testing;
 
-namespace Paxtor.EntityFrameworkCore.Tests;
+namespace Paxtor.EntityFrameworkCore.Tests.Outbox;
 
 /// <summary>An outbox in each tenant's database, on each kind of database.</summary>
 public abstract class TenantOutboxTests : IAsyncDisposable

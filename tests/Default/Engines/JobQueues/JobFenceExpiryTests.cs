@@ -2,7 +2,7 @@ using Npgsql;
 using Paxtor.JobQueues;
 using Paxtor.Tests.PostgreSql;
 
-namespace Paxtor.PostgreSql.Tests;
+namespace Paxtor.PostgreSql.Tests.JobQueues;
 
 [Collection(nameof(PostgreSqlServer))]
 [Trait("Run", "Full")]

@@ -9,7 +9,7 @@ using Paxtor.JobQueues;
 using Paxtor.Store;
 using Paxtor.Testing;
 
-namespace Paxtor.EntityFrameworkCore.Tests;
+namespace Paxtor.EntityFrameworkCore.Tests.Outbox;
 
 public sealed record Mail(string Text);
 

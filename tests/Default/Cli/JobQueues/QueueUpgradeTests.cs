@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
+using Paxtor.Cli.Tests.Processes;
 using Paxtor.JobQueues;
 
-namespace Paxtor.Cli.Tests.Processes;
+namespace Paxtor.Cli.Tests.JobQueues;
 
 /// <summary>
 /// The instances of an application are upgraded from the last release, rolled back and upgraded again, one at a time,

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using Microsoft.Playwright;
 using Paxtor.JobQueues;
 
-namespace Paxtor.Dashboard.Tests;
+namespace Paxtor.Dashboard.Tests.JobQueues;
 
 /// <summary>The page shows job queues and their jobs, and lets a member operate them.</summary>
 [Collection(nameof(Site))]

@@ -1,8 +1,9 @@
 using System.Text.Json;
 using Paxtor.Cli.Commands;
+using Paxtor.Cli.Tests.Commands;
 using Paxtor.JobQueues;
 
-namespace Paxtor.Cli.Tests.Commands;
+namespace Paxtor.Cli.Tests.JobQueues;
 
 /// <summary><c>paxtor queues</c> and its commands against a real node.</summary>
 public sealed class QueuesCommandTests

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace Paxtor.Cli.Tests.Processes;
+namespace Paxtor.Cli.Tests.JobQueues;
 
 /// <summary>An attempt at a job, as the instance of that name has reported it.</summary>
 internal sealed record QueueAttempt(string Instance, string Id, long Token, bool Succeeded);

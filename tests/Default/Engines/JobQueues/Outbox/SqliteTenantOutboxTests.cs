@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 using Microsoft.EntityFrameworkCore;
 using Paxtor.JobQueues;
 
-namespace Paxtor.EntityFrameworkCore.Tests;
+namespace Paxtor.EntityFrameworkCore.Tests.Outbox;
 
 /// <summary>Also has the tests that do not depend on the database.</summary>
 [Trait("Run", "Full")]

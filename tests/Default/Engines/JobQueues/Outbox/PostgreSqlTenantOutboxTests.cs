@@ -5,7 +5,7 @@ using Npgsql;
 using Paxtor.JobQueues;
 using Paxtor.Tests.PostgreSql;
 
-namespace Paxtor.EntityFrameworkCore.Tests;
+namespace Paxtor.EntityFrameworkCore.Tests.Outbox;
 
 [Collection(nameof(PostgreSqlServer))]
 public sealed class PostgreSqlTenantOutboxTests(PostgreSqlServer server) : TenantOutboxTests

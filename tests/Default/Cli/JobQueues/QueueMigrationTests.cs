@@ -1,10 +1,11 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Paxtor.Cli.Tests.Migration;
 using Paxtor.Cli.Tests.Processes;
 using Paxtor.JobQueues;
 
-namespace Paxtor.Cli.Tests.Migration;
+namespace Paxtor.Cli.Tests.JobQueues;
 
 /// <summary>A paused queue with jobs in every state survives a backup, and a move to another engine.</summary>
 [Trait("Run", "Full")]

@@ -7,7 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Paxtor.JobQueues;
 using Paxtor.Testing;
 
-namespace Paxtor.EntityFrameworkCore.Tests;
+namespace Paxtor.EntityFrameworkCore.Tests.Outbox;
 
 /// <summary>Enqueueing in a transaction, on each database.</summary>
 public abstract class OutboxTests : IAsyncDisposable

@@ -6,7 +6,7 @@ using Paxtor.JobQueues;
 using Paxtor.PostgreSql;
 using Paxtor.Tests.PostgreSql;
 
-namespace Paxtor.EntityFrameworkCore.Tests;
+namespace Paxtor.EntityFrameworkCore.Tests.Outbox;
 
 [Collection(nameof(PostgreSqlServer))]
 public sealed class PostgreSqlOutboxTests(PostgreSqlServer server) : OutboxTests
