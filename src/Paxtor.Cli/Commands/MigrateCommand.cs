@@ -87,7 +87,7 @@ internal static class MigrateCommand
         await RequireUnusedAsync(call, "exported").ConfigureAwait(false);
         StoreBackup backup = await call.Node.ReadBackupAsync(call.Stop).ConfigureAwait(false);
         await RequireUnusedAsync(call, "exported").ConfigureAwait(false);
-        // The two checks miss a node or a command that comes and goes between them.
+        // The two checks miss a client that comes and goes between them, and whose changes can tear a scan.
         if (!backup.IsOneMoment)
             return Output.Fail(
                 ExitCodes.Busy,

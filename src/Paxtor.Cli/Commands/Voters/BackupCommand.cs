@@ -21,8 +21,8 @@ internal static class BackupCommand
         With --data, choose the voter with the most recent log (the LOG column of 'paxtor status'). Other voters may be
         missing the latest changes.
 
-        Exit codes: 0 written; 64 usage error; 65 interrupted repeatedly, as by leader changes; 69 no quorum; 74 the
-        file or directory cannot be used; 78 invalid configuration.
+        Exit codes: 0 written; 64 usage error; 69 no quorum; 74 the file or directory cannot be used, or leader changes
+        kept interrupting the backup; 78 invalid configuration.
 
         Examples:
           paxtor backup /backup/paxtor-monday --secret-file paxtor.secret \

@@ -14,7 +14,7 @@ internal sealed partial class StoreBackup(StoreSnapshot state, DateTimeOffset ta
 {
     /// <summary>What to tell the user about a backup of the embedded quorum that may not be one moment.</summary>
     public const string MixedMoments =
-        "may not be a point-in-time snapshot, because a voter runs an older version and the data changed while it was "
+        "may not be a point-in-time snapshot, because a voter runs an older version and the store changed while it was "
         + "read. It can lack jobs, and its states can be from different moments. Upgrade all voters, or stop the "
         + "application, and take another backup.";
 
@@ -46,7 +46,9 @@ internal sealed partial class StoreBackup(StoreSnapshot state, DateTimeOffset ta
         DateTimeOffset takenAt = node.Loop.Time.GetUtcNow();
         try
         {
-            StoreReading reading = await node.OnStoreAsync(store => StoreReading.ReadAsync(store, cancellationToken))
+            StoreReading reading = await node.OnStoreAsync(store =>
+                    StoreReading.ReadAsync(store, () => LogWaiting(node.Log), cancellationToken)
+                )
                 .WaitAsync(cancellationToken)
                 .ConfigureAwait(false);
             return new StoreBackup(StateOf(reading), takenAt, reading.IsOneMoment);
@@ -90,4 +92,11 @@ internal sealed partial class StoreBackup(StoreSnapshot state, DateTimeOffset ta
 
     [LoggerMessage(EventId = 695, Level = LogLevel.Warning, Message = "The backup {File} " + MixedMoments)]
     private static partial void LogMixedMoments(ILogger logger, string file);
+
+    [LoggerMessage(
+        EventId = 696,
+        Level = LogLevel.Warning,
+        Message = "The leader is serving another backup, so this one waits until that has finished or stalled."
+    )]
+    private static partial void LogWaiting(ILogger logger);
 }

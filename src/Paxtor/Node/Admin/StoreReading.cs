@@ -30,12 +30,19 @@ internal sealed record StoreReading(List<KeyValue> Records, long Revision, bool 
     ];
 
     /// <summary>Reads a store of any engine, with all that was committed before the call. On the loop.</summary>
+    /// <param name="store">The store.</param>
+    /// <param name="onWait">Called once if it must wait for another backup.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="NoQuorumException">There is no quorum.</exception>
     /// <exception cref="LimitReachedException">It was interrupted too often.</exception>
-    public static async ValueTask<StoreReading> ReadAsync(ICoordinationStore store, CancellationToken cancellationToken)
+    public static async ValueTask<StoreReading> ReadAsync(
+        ICoordinationStore store,
+        Action? onWait,
+        CancellationToken cancellationToken
+    )
     {
         StoreReading? captured = store is QuorumStore quorum
-            ? await ReadCaptureAsync(quorum, cancellationToken).ConfigureAwait(false)
+            ? await ReadCaptureAsync(quorum, onWait, cancellationToken).ConfigureAwait(false)
             : null;
         return captured ?? await ScanAsync(store).ConfigureAwait(false);
     }
@@ -43,6 +50,7 @@ internal sealed record StoreReading(List<KeyValue> Records, long Revision, bool 
     /// <summary>Reads what the leader captures. Returns null if a voter runs a version that cannot do that.</summary>
     private static async ValueTask<StoreReading?> ReadCaptureAsync(
         QuorumStore store,
+        Action? onWait,
         CancellationToken cancellationToken
     )
     {
@@ -51,10 +59,22 @@ internal sealed record StoreReading(List<KeyValue> Records, long Revision, bool 
         List<KeyValue> records = [];
         BackupPage? previous = null;
         int interruptions = 0;
+        bool hasWaited = false;
         while (interruptions < InterruptionsMax)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            BackupPage? page = await store.ReadBackupPageAsync(reader, previous).ConfigureAwait(false);
+            BackupPage? page;
+            try
+            {
+                page = await store.ReadBackupPageAsync(reader, previous).ConfigureAwait(false);
+            }
+            catch (NoQuorumException) when (previous is not null && interruptions + 1 < InterruptionsMax)
+            {
+                // An election or a stall may outlast one request. If the capture is lost, the next answer says so.
+                interruptions++;
+                continue;
+            }
+
             if (page is null)
                 return null;
             records.AddRange(page.Keys.Where(IsNeeded));
@@ -66,6 +86,9 @@ internal sealed record StoreReading(List<KeyValue> Records, long Revision, bool 
                     previous = page;
                     break;
                 case BackupStatus.Busy:
+                    if (!hasWaited)
+                        onWait?.Invoke();
+                    hasWaited = true;
                     await pause.WaitAsync(BusyPause).ConfigureAwait(false);
                     break;
                 case BackupStatus.Gone:
@@ -82,28 +105,28 @@ internal sealed record StoreReading(List<KeyValue> Records, long Revision, bool 
         );
     }
 
-    /// <summary>Reads pages, each at its own revision, and then checks that nothing has changed meanwhile.</summary>
+    /// <summary>Counts the keys at one revision, and then reads them in pages, each at its own revision.</summary>
     /// <remarks>
-    /// If no key is newer than the start, then each key that exists at the end has been read with its value. If the
-    /// numbers of keys agree too, no other key has been read. Two equal readings would prove less: both can miss a job
-    /// that keeps replacing itself under new keys.
+    /// If no key that was read is newer than the count, each existed then with the same value. If their numbers agree
+    /// too, no other key did. Two equal readings would prove less: both can miss a job that keeps replacing itself
+    /// under new keys. A compare of the whole range would make etcd load all its values at once.
     /// </remarks>
     private static async ValueTask<StoreReading> ScanAsync(ICoordinationStore store)
     {
-        Transaction any = Transaction.Of(Operation.Get(WellKnownKeys.TokenBase));
-        long start = (await store.CommitAsync(any).ConfigureAwait(false)).Revision;
+        Transaction count = Transaction.Of([.. Ranges.Select(static range => Operation.Get(range, countOnly: true))]);
+        TransactionResult start = await store.CommitAsync(count).ConfigureAwait(false);
         List<KeyValue> keys = [];
+        long latest = start.Revision;
         foreach (KeyRange range in Ranges)
-            keys.AddRange((await store.ScanAsync(range).ConfigureAwait(false)).Items);
+        {
+            (List<KeyValue> found, latest) = await store.ScanAsync(range).ConfigureAwait(false);
+            keys.AddRange(found);
+        }
 
-        Transaction countIfNoneIsNewer = new(
-            [.. Ranges.Select(range => Compare.Of(range, CompareTarget.ModRevision, CompareOperator.Less, start + 1))],
-            [.. Ranges.Select(static range => Operation.Get(range, countOnly: true))],
-            []
-        );
-        TransactionResult end = await store.CommitAsync(countIfNoneIsNewer).ConfigureAwait(false);
-        bool isUnchanged = end.Succeeded && end.Results.Sum(static range => range.Count) == keys.Count;
-        return new StoreReading(keys.FindAll(static key => key.Lease.IsNone), end.Revision, isUnchanged);
+        bool isNoneNewer = keys.TrueForAll(key => key.ModRevision <= start.Revision);
+        bool isOneMoment = isNoneNewer && keys.Count == start.Results.Sum(static range => range.Count);
+        List<KeyValue> records = keys.FindAll(static key => key.Lease.IsNone);
+        return new StoreReading(records, isOneMoment ? start.Revision : latest, isOneMoment);
     }
 
     private static bool IsNeeded(KeyValue record) => Array.Exists(Ranges, range => range.Contains(record.Key.Span));

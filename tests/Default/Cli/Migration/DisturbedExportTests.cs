@@ -6,7 +6,7 @@ using Paxtor.State;
 
 namespace Paxtor.Cli.Tests.Migration;
 
-/// <summary>Without a leader's capture, an export notices each change to what it has read.</summary>
+/// <summary>Without a leader's capture, an export notices each change that could tear it.</summary>
 [Trait("Run", "Full")]
 public sealed class DisturbedExportTests
 {
@@ -34,7 +34,11 @@ public sealed class DisturbedExportTests
         async Task<bool> IsOneMomentAsync(params Operation[] change)
         {
             StoreReading reading = await node.OnStoreAsync(store =>
-                StoreReading.ReadAsync(new DisturbedStore(store, Transaction.Of(change)), CancellationToken.None)
+                StoreReading.ReadAsync(
+                    new DisturbedStore(store, Transaction.Of(change)),
+                    onWait: null,
+                    CancellationToken.None
+                )
             );
             return reading.IsOneMoment;
         }
@@ -42,7 +46,7 @@ public sealed class DisturbedExportTests
 
     private static Operation Put(StoreKey key) => Operation.Put(key, new byte[1]);
 
-    /// <summary>Commits a change as soon as the states have been read.</summary>
+    /// <summary>Commits a change between the first request and the reading of the states.</summary>
     private sealed class DisturbedStore(ICoordinationStore inner, Transaction change) : ICoordinationStore
     {
         private bool hasChanged;
@@ -56,7 +60,7 @@ public sealed class DisturbedExportTests
         public async ValueTask<TransactionResult> CommitAsync(Transaction transaction)
         {
             TransactionResult result = await inner.CommitAsync(transaction).ConfigureAwait(false);
-            if (!hasChanged && transaction.Then.Any(static get => get.Range.Contains(Early.Span)))
+            if (!hasChanged)
             {
                 hasChanged = true;
                 await inner.CommitAsync(change).ConfigureAwait(false);

@@ -27,7 +27,7 @@ public sealed class StoreBackupTests
                 foreach (LockKey name in names)
                     await store.CommitAsync(Save(name, null, record));
                 Task saving = SaveAllAsync(store, record);
-                StoreReading reading = await StoreReading.ReadAsync(store, CancellationToken.None);
+                StoreReading reading = await StoreReading.ReadAsync(store, onWait: null, CancellationToken.None);
                 Assert.False(reading.IsOneMoment);
                 backup = StoreBackup.StateOf(reading);
                 await saving;

@@ -138,7 +138,7 @@ internal sealed class BackupRun
         bool isAfterFaults = run.Finishing;
         bool scans = random.Next(4) == 0;
         StoreReading backup = await StoreReading
-            .ReadAsync(scans ? new OtherEngine(store) : store, CancellationToken.None)
+            .ReadAsync(scans ? new OtherEngine(store) : store, onWait: null, CancellationToken.None)
             .ConfigureAwait(false);
         if (backup.IsOneMoment)
             moments.Check(backup, begunAt);

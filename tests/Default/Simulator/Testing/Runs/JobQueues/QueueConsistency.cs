@@ -57,7 +57,9 @@ internal sealed class QueueConsistency(RunState run, QueueAudit audit)
 
     public async Task CheckBackupAsync(ICoordinationStore store)
     {
-        Node.StoreReading reading = await Node.StoreReading.ReadAsync(store, default).ConfigureAwait(false);
+        Node.StoreReading reading = await Node
+            .StoreReading.ReadAsync(store, onWait: null, default)
+            .ConfigureAwait(false);
         StoreSnapshot backup = Node.StoreBackup.StateOf(reading);
         CheckBackup([.. backup.Records.Select(static record => record.ToKeyValue())]);
         run.Counts.Add("backups read");
