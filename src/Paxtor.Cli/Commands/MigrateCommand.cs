@@ -85,7 +85,9 @@ internal static class MigrateCommand
     private static async Task<int> ExportAsync(ClientCall call, string path)
     {
         await RequireUnusedAsync(call, "exported").ConfigureAwait(false);
-        StoreBackup backup = await call.Node.ReadBackupAsync(call.Stop).ConfigureAwait(false);
+        StoreBackup backup = await call
+            .Node.ReadBackupAsync(static () => Output.Warn($"the export {StoreBackup.Waits}"), call.Stop)
+            .ConfigureAwait(false);
         await RequireUnusedAsync(call, "exported").ConfigureAwait(false);
         // The two checks miss a client that comes and goes between them, and whose changes can tear a scan.
         if (!backup.IsOneMoment)

@@ -243,8 +243,8 @@ public sealed class PaxtorNode : IAsyncDisposable
         StoreBackup.WriteAsync(Started, file, cancellationToken);
 
     /// <inheritdoc cref="StoreBackup.ReadAsync"/>
-    internal Task<StoreBackup> ReadBackupAsync(CancellationToken cancellationToken) =>
-        StoreBackup.ReadAsync(Started, cancellationToken);
+    internal Task<StoreBackup> ReadBackupAsync(Action? onWait, CancellationToken cancellationToken) =>
+        StoreBackup.ReadAsync(Started, onWait, cancellationToken);
 
     /// <summary>The failure that ended the node.</summary>
     internal NodeFailure? Failure => Runtime?.Failure;

@@ -54,7 +54,7 @@ internal static class BackupCommand
             {
                 PaxtorOptions options = ClusterOptions.ReadToAsk(ProjectSettings.Load(parsed));
                 StoreBackup backup = await client
-                    .RunAsync(parsed, options, audit: false, stop, call => call.Node.ReadBackupAsync(stop))
+                    .RunAsync(parsed, options, audit: false, stop, call => call.Node.ReadBackupAsync(WarnOfWait, stop))
                     .ConfigureAwait(false);
                 backup.Write(path);
                 revision = backup.State.Revision;
@@ -66,4 +66,6 @@ internal static class BackupCommand
             return ExitCodes.Ok;
         });
     }
+
+    private static void WarnOfWait() => Output.Warn($"the backup {StoreBackup.Waits}");
 }

@@ -18,6 +18,9 @@ internal sealed partial class StoreBackup(StoreSnapshot state, DateTimeOffset ta
         + "read. It can lack jobs, and its states can be from different moments. Upgrade all voters, or stop the "
         + "application, and take another backup.";
 
+    /// <summary>What to tell the user about a backup that cannot begin yet.</summary>
+    public const string Waits = "waits, because the leader is serving another backup.";
+
     /// <summary>The state from which a new cluster can start.</summary>
     public StoreSnapshot State => state;
 
@@ -31,7 +34,7 @@ internal sealed partial class StoreBackup(StoreSnapshot state, DateTimeOffset ta
             throw new InvalidOperationException(
                 $"This node uses the engine {engine.Name}. Create the backup with the tools of {engine.Name}."
             );
-        StoreBackup backup = await ReadAsync(node, cancellationToken).ConfigureAwait(false);
+        StoreBackup backup = await ReadAsync(node, () => LogWaiting(node.Log), cancellationToken).ConfigureAwait(false);
         backup.Write(file);
         if (!backup.IsOneMoment)
             LogMixedMoments(node.Log, file);
@@ -39,15 +42,22 @@ internal sealed partial class StoreBackup(StoreSnapshot state, DateTimeOffset ta
     }
 
     /// <summary>Reads the cluster, on any engine.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="onWait">Called once if it must wait for another backup.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
     /// <exception cref="LimitReachedException">It was interrupted too often.</exception>
-    public static async Task<StoreBackup> ReadAsync(NodeRuntime node, CancellationToken cancellationToken)
+    public static async Task<StoreBackup> ReadAsync(
+        NodeRuntime node,
+        Action? onWait,
+        CancellationToken cancellationToken
+    )
     {
         DateTimeOffset takenAt = node.Loop.Time.GetUtcNow();
         try
         {
             StoreReading reading = await node.OnStoreAsync(store =>
-                    StoreReading.ReadAsync(store, () => LogWaiting(node.Log), cancellationToken)
+                    StoreReading.ReadAsync(store, onWait, cancellationToken)
                 )
                 .WaitAsync(cancellationToken)
                 .ConfigureAwait(false);
@@ -93,10 +103,6 @@ internal sealed partial class StoreBackup(StoreSnapshot state, DateTimeOffset ta
     [LoggerMessage(EventId = 695, Level = LogLevel.Warning, Message = "The backup {File} " + MixedMoments)]
     private static partial void LogMixedMoments(ILogger logger, string file);
 
-    [LoggerMessage(
-        EventId = 696,
-        Level = LogLevel.Warning,
-        Message = "The leader is serving another backup, so this one waits until that has finished or stalled."
-    )]
+    [LoggerMessage(EventId = 696, Level = LogLevel.Warning, Message = "The backup " + Waits)]
     private static partial void LogWaiting(ILogger logger);
 }

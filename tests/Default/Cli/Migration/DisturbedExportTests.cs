@@ -29,7 +29,7 @@ public sealed class DisturbedExportTests
         Assert.False(await IsOneMomentAsync(Operation.Delete(Early), Put(Other)));
         Assert.False(await IsOneMomentAsync(Operation.Delete(Other)));
         Assert.False(await IsOneMomentAsync(Put(Early)));
-        Assert.True((await node.ReadBackupAsync(CancellationToken.None)).IsOneMoment);
+        Assert.True((await node.ReadBackupAsync(onWait: null, CancellationToken.None)).IsOneMoment);
 
         async Task<bool> IsOneMomentAsync(params Operation[] change)
         {

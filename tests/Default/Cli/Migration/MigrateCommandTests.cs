@@ -87,7 +87,7 @@ public sealed class MigrateCommandTests : IDisposable
 
     private static async Task<(StoreKey Key, string Value)[]> RecordsAsync(SingleNode single) =>
         [
-            .. (await single.Node.ReadBackupAsync(CancellationToken.None))
+            .. (await single.Node.ReadBackupAsync(onWait: null, CancellationToken.None))
                 .State.Records.Where(static r => r.Key[0] != 0)
                 .Select(static r => (StoreKey.Copy(r.Key), Convert.ToBase64String(r.Value))),
         ];

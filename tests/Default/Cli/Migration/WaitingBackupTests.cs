@@ -7,11 +7,11 @@ using Paxtor.State;
 namespace Paxtor.Cli.Tests.Migration;
 
 /// <summary>The leader serves one backup at a time.</summary>
-[Trait("Run", "Alone")]
+[Trait("Run", "Full")]
 public sealed class WaitingBackupTests
 {
     [Fact]
-    public async Task SecondBackup_SaysThatItWaits_AndCompletesOnceTheFirstHasStalled()
+    public async Task SecondBackup_SaysThatItWaits_AndCompletesAfterTheFirst()
     {
         await using SingleNode single = await SingleNode.StartAsync();
         using TempFolder folder = new();
@@ -22,8 +22,20 @@ public sealed class WaitingBackupTests
             await single.Node.OnStoreAsync(store => store.CommitAsync(save));
         }
 
-        BackupPage? first = await single.Node.OnStoreAsync(static s => ((QuorumStore)s).ReadBackupPageAsync(1, null));
-        Assert.Equal(BackupStatus.More, first?.Status);
-        await single.ExpectAsync(0, $"paxtor backup {folder["second"]}", "serving another backup");
+        string errors = folder["errors"];
+        await File.WriteAllTextAsync(errors, "");
+        BackupPage page = await AskAsync(null);
+        Task second = single.ExpectAsync(0, $"paxtor backup {folder["second"]} 2>{errors}");
+        await Wait.UntilAsync(async () =>
+        {
+            page = await AskAsync(null); // Beginning again keeps the leader busy, however slow the machine is.
+            return (await File.ReadAllTextAsync(errors)).Contains("serving another backup", StringComparison.Ordinal);
+        });
+        while (page.Status == BackupStatus.More)
+            page = await AskAsync(page);
+        await second;
+
+        async Task<BackupPage> AskAsync(BackupPage? previous) =>
+            (await single.Node.OnStoreAsync(store => ((QuorumStore)store).ReadBackupPageAsync(1, previous)))!;
     }
 }

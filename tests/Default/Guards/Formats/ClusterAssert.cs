@@ -24,7 +24,7 @@ internal static class ClusterAssert
     {
         Assert.Equal(
             Records(StoreSnapshotReader.Read(BackupFile.Read(fixture["migration"]).State)),
-            Records((await observer.ReadBackupAsync(CancellationToken.None)).State)
+            Records((await observer.ReadBackupAsync(onWait: null, CancellationToken.None)).State)
         );
 
         static IEnumerable<string> Records(StoreSnapshot store) =>

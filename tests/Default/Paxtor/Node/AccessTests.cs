@@ -48,7 +48,7 @@ public sealed class AccessTests
             (await viewer.GetVotersAsync()).All(static v => v is { IsReached: true, HasQuorum: true })
         );
         Assert.False(viewer.Status.SessionValid);
-        Assert.NotEmpty((await viewer.ReadBackupAsync(CancellationToken.None)).State.Records);
+        Assert.NotEmpty((await viewer.ReadBackupAsync(onWait: null, CancellationToken.None)).State.Records);
 
         AccessDeniedException error = await Assert.ThrowsAsync<AccessDeniedException>(() =>
             viewer.Locks.AcquireAsync("other", Wait.Limit)
