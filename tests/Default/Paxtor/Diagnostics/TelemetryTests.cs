@@ -84,6 +84,7 @@ public sealed partial class TelemetryTests
         RuntimeHelpers.RunClassConstructor(typeof(RemotingMetrics).TypeHandle);
         RuntimeHelpers.RunClassConstructor(typeof(Paxtor.Names.NameMetrics).TypeHandle);
         RuntimeHelpers.RunClassConstructor(typeof(Paxtor.JobQueues.QueueTelemetry).TypeHandle);
+        RuntimeHelpers.RunClassConstructor(typeof(Paxtor.JobQueues.OutboxTelemetry).TypeHandle);
         string[] expected =
         [
             "paxtor.lock.wait.duration",
