@@ -151,7 +151,8 @@ public sealed partial class AlertTests
         return host;
     }
 
-    [GeneratedRegex(@"\bpaxtor_\w+")]
+    /// <summary>Not the label of a selector, which an equals sign follows.</summary>
+    [GeneratedRegex(@"\bpaxtor_\w+\b(?!=)")]
     private static partial Regex Name();
 
     [GeneratedRegex(@"\bpaxtor_\w+_(?:name|key)\b")]

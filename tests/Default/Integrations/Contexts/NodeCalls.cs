@@ -66,6 +66,7 @@ internal static class NodeCalls
         caller.Call("IJobQueues.ListAsync", () => queues.ListAsync());
         caller.Call("IJobQueues.GetAsync", () => queues.GetAsync("queue"));
         caller.Read("IJobQueues.ListJobsAsync", () => queues.ListJobsAsync("queue", QueuedJobState.Ready));
+        caller.Read("IJobQueues.ListFailingJobsAsync", () => queues.ListFailingJobsAsync("queue"));
         caller.Call("IJobQueues.GetJobAsync", () => queues.GetJobAsync("queue", id));
         caller.Call("IJobQueues.CancelAsync", () => queues.CancelAsync("queue", id));
         caller.Call("IJobQueues.RetryAsync", () => queues.RetryAsync("queue", id));

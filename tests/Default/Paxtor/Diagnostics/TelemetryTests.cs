@@ -150,7 +150,7 @@ public sealed partial class TelemetryTests
     private static partial Regex Named();
 
     [GeneratedRegex(
-        @"\bpaxtor_(?!postgresql|node|cluster|lock_outcome|session_loss|exit_kind|"
+        @"\bpaxtor_(?!postgresql|node|cluster|lock_outcome|session_loss|exit_kind|outbox_state|"
             + "singleton_(key|outcome)|queue_(name|state|outcome)|build_v|callback_k)[a-z_]+"
     )]
     private static partial Regex Queried();
