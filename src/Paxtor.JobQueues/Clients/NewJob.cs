@@ -42,6 +42,7 @@ internal sealed record NewJob(StoredJob Record, bool Replaces)
             Key = options.Key ?? "",
             Recurrence = recurs ? schedule : null,
             TraceParent = Activity.Current?.IdFormat == ActivityIdFormat.W3C ? Activity.Current.Id ?? "" : "",
+            Context = JobContext.Capture(),
             Enqueued = StoredTime.Write(now),
             Due = StoredTime.Write(due),
         };

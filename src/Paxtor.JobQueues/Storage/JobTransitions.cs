@@ -17,6 +17,12 @@ internal enum AttemptEnd
 
     /// <summary>Its session ended.</summary>
     Lost,
+
+    /// <summary>It threw <see cref="RetryLaterException"/>.</summary>
+    Postponed,
+
+    /// <summary>It threw <see cref="DoNotRetryException"/>.</summary>
+    Abandoned,
 }
 
 /// <summary>What a transition may know apart from its job.</summary>
@@ -47,7 +53,7 @@ internal static class JobTransitions
 
         bool continues = old.Stage != JobStage.Failed && old.Stop != JobStop.Delete;
         if (continues && job.Recurrence is not null && job.Recurrence == old.Recurrence && job.Key == old.Key)
-            return old with { Arguments = job.Arguments, Successor = null };
+            return old with { Arguments = job.Arguments, Context = job.Context, Successor = null };
         return old.Stage == JobStage.Running ? old with { Successor = job } : Begin(job, moment);
     }
 
@@ -79,13 +85,15 @@ internal static class JobTransitions
     public static bool RunsUnder(StoredJob? job, long lease) => job?.Stage == JobStage.Running && job.Lease == lease;
 
     /// <summary>Ends the attempt of a running job.</summary>
+    /// <remarks>The delay is that of <see cref="AttemptEnd.Postponed"/>.</remarks>
     public static StoredJob? End(
         StoredJob running,
         AttemptEnd end,
         string error,
         JobQueueOptions options,
         Random jitter,
-        Moment moment
+        Moment moment,
+        TimeSpan delay = default
     )
     {
         if (running.Successor is not null)
@@ -94,10 +102,19 @@ internal static class JobTransitions
             return null;
 
         StoredJob job = running with { Lease = 0, Worker = 0, Stop = JobStop.None, WasLost = end == AttemptEnd.Lost };
+        if (job.Recurrence is not null)
+            job = job with { LastRun = LastRunOf(running, end, moment) };
         if (end == AttemptEnd.Completed)
             return Complete(job with { Error = "" }, options, moment);
         if (running.Stop == JobStop.Cancel)
             return GiveUp(MarkCancelled(job), moment);
+        if (end == AttemptEnd.Abandoned)
+            return GiveUp(job with { Error = JobError.ToStored(error, moment.IsFull) }, moment);
+        if (end == AttemptEnd.Postponed)
+        {
+            long later = moment.Now + (long)Math.Ceiling(delay.TotalMilliseconds);
+            return WaitUntil(later, job with { Attempts = job.Attempts - 1 }, options);
+        }
 
         AttemptOutcome outcome = OutcomeOf(end);
         if (outcome == AttemptOutcome.ShutDown)
@@ -114,13 +131,7 @@ internal static class JobTransitions
             return Restart(job);
 
         long afterBackOff = next.Value.ToUnixTimeMilliseconds();
-        return job with
-        {
-            Stage = JobStage.Scheduled,
-            At = Math.Min(afterBackOff, NextRegularDue(job, moment) ?? afterBackOff),
-            // Only a limit of one promises an order, for which the key's other jobs must wait.
-            IsAdmitted = job.IsAdmitted && options.LimitPerKey == 1,
-        };
+        return WaitUntil(Math.Min(afterBackOff, NextRegularDue(job, moment) ?? afterBackOff), job, options);
     }
 
     public static StoredJob? Retry(StoredJob? job, Moment moment)
@@ -154,6 +165,28 @@ internal static class JobTransitions
     /// <summary>A failing job keeps its error, since a skipped run does not show that it works again.</summary>
     private static StoredJob MarkCancelled(StoredJob job) =>
         job.IsFailing ? job : job with { Error = StoredJob.CancelledError };
+
+    private static StoredJob WaitUntil(long nextAttempt, StoredJob job, JobQueueOptions options) =>
+        job with
+        {
+            Stage = JobStage.Scheduled,
+            At = nextAttempt,
+            // Only a limit of one promises an order, for which the key's other jobs must wait.
+            IsAdmitted = job.IsAdmitted && options.LimitPerKey == 1,
+        };
+
+    private static LastRun? LastRunOf(StoredJob running, AttemptEnd end, Moment moment)
+    {
+        RunResult? result = end switch
+        {
+            AttemptEnd.Completed => RunResult.Completed,
+            _ when running.Stop == JobStop.Cancel => RunResult.Cancelled,
+            AttemptEnd.ShutDown or AttemptEnd.Postponed => null,
+            _ => RunResult.Failed,
+        };
+        long duration = Math.Max(0, moment.Now - running.At);
+        return result is null ? running.LastRun : new LastRun(moment.Now, duration, result.Value);
+    }
 
     private static AttemptOutcome OutcomeOf(AttemptEnd end) =>
         end switch
@@ -231,7 +264,7 @@ internal static class JobTransitions
         if (!job.HasOwnId || options.KeepCompleted == TimeSpan.Zero)
             return null;
         long expiry = moment.Now + (long)options.KeepCompleted.TotalMilliseconds;
-        return job with { Stage = JobStage.Completed, At = expiry, IsAdmitted = false, Arguments = [] };
+        return job with { Stage = JobStage.Completed, At = expiry, IsAdmitted = false, Arguments = [], Context = [] };
     }
 
     private static StoredJob GiveUp(StoredJob job, Moment moment)

@@ -12,7 +12,7 @@ namespace Paxtor.JobQueues;
 internal sealed class QueueStore(string name, NodeServices node, ILogger log)
 {
     /// <summary>So many records of the largest size fit a response, even if each has a successor.</summary>
-    private const int MaxJobsPerRead = 28;
+    private const int MaxJobsPerRead = 24;
 
     private readonly ForeignRecordLog foreignRecords = new(node.Store.Loop, log);
     private long quietUntil = long.MinValue;

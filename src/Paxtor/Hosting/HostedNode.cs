@@ -70,6 +70,9 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
     /// <summary>Whether singletons, jobs and supervisors run.</summary>
     public bool RunsServices => options.Host != HostKind.DocumentTool;
 
+    /// <summary>Whether it also takes its share of the cluster's work.</summary>
+    public bool TakesWork => RunsServices && options.TakesWork;
+
     /// <summary>Signals that the application is ready for work, since all its hosted services have started.</summary>
     public CancellationToken HostStarted => hostStarted.Token;
 

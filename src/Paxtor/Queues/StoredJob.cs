@@ -51,6 +51,10 @@ internal sealed record StoredJob
     /// <summary>The W3C id of the span that enqueued it.</summary>
     public string TraceParent { get; init; } = "";
 
+    /// <summary>The request context of its enqueue. Null if that is unknown, because of an older node.</summary>
+    /// <seealso cref="JobContext"/>
+    public byte[]? Context { get; init; }
+
     public long Enqueued { get; init; }
 
     /// <summary>The due time of the current run. Retries keep it.</summary>
@@ -96,10 +100,14 @@ internal sealed record StoredJob
     /// <summary>The job that replaces this one when its running attempt has ended.</summary>
     public StoredJob? Successor { get; init; }
 
+    /// <summary>Null unless it recurs and has run. An older node drops it.</summary>
+    public LastRun? LastRun { get; init; }
+
     /// <summary>Whether it recurs, and no run has completed since an attempt failed.</summary>
     public bool IsFailing => Recurrence is not null && Stage != JobStage.Failed && Error is not ("" or CancelledError);
 
     /// <summary>The bytes that it counts against the backlog limit. Indexes repeat the id and the key.</summary>
+    /// <remarks>Nodes of all releases must agree on it, so it leaves out the <see cref="Context"/>.</remarks>
     public long Size =>
         Overhead + Arguments.Length + Bytes(Error) + (4 * Bytes(Id)) + (2 * Bytes(Key)) + (Successor?.Size ?? 0);
 
@@ -109,6 +117,7 @@ internal sealed record StoredJob
         StoredJobProto read = StoredJobProto.Read(bytes);
         if (!Enum.IsDefined((JobStage)read.Stage) || !StoredJobProto.Read(read.Successor).Successor.IsEmpty)
             throw new WireFormatException("it is not the record of a job");
+        (string traceParent, byte[]? context) = JobContext.Decode(read);
         return new StoredJob
         {
             Id = id,
@@ -117,7 +126,8 @@ internal sealed record StoredJob
             Key = read.Key,
             Recurrence = read.Recurrence.IsEmpty ? null : Schedule.Decode(read.Recurrence),
             HasOwnId = read.HasOwnId,
-            TraceParent = read.TraceParent,
+            TraceParent = traceParent,
+            Context = context,
             Enqueued = StoredTime.Check(read.Enqueued),
             Due = StoredTime.Check(read.Due),
             NextDue = StoredTime.Check(read.NextDue),
@@ -133,6 +143,7 @@ internal sealed record StoredJob
             Node = read.Node,
             Stop = (JobStop)read.Stop,
             Successor = read.Successor.IsEmpty ? null : Decode(id, read.Successor),
+            LastRun = read.LastRun.IsEmpty ? null : LastRun.Decode(read.LastRun),
         };
     }
 
@@ -144,7 +155,8 @@ internal sealed record StoredJob
             Key = Key,
             Recurrence = Recurrence?.Encode(),
             HasOwnId = HasOwnId,
-            TraceParent = TraceParent,
+            TraceParent = JobContext.Encode(this),
+            HasEmptyContext = Context is [],
             Enqueued = Enqueued,
             Due = Due,
             NextDue = NextDue,
@@ -160,6 +172,7 @@ internal sealed record StoredJob
             Node = Node,
             Stop = (int)Stop,
             Successor = Successor?.Encode(),
+            LastRun = LastRun?.Encode(),
         }.ToArray();
 
     private static int Bytes(string text) => Encoding.UTF8.GetByteCount(text);

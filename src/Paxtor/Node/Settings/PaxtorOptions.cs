@@ -407,6 +407,16 @@ public sealed class PaxtorOptions
     /// </remarks>
     public bool HealthChecks { get; set; } = true;
 
+    /// <summary>Whether this node runs jobs, singletons, reminders and actors. The default is true.</summary>
+    public bool TakesWork { get; set; } = true;
+
+    /// <summary>
+    /// The number of queued jobs that this node runs at a time, in all its queues together. The default is null, for no
+    /// limit apart from each queue's <c>Workers</c>.
+    /// </summary>
+    /// <remarks>A free worker goes to the queue that has a job for it, and the fewest running on this node.</remarks>
+    public int? MaxQueueWorkers { get; set; }
+
     /// <summary>
     /// A callback that handles a fatal error, such as a disk failure or a broken invariant, and must exit the process
     /// promptly. The default, null, calls <see cref="Environment.FailFast(string, Exception)"/>.

@@ -80,6 +80,8 @@ internal sealed class CallContext
 
     public CallContext WithoutValues() => new(Empty.Values, 0, chains);
 
+    public CallContext WithoutChains() => chains is [] ? this : new CallContext(Values, Bytes, []);
+
     public CallContext WithChain(ulong chain) =>
         new(Values, Bytes, [.. chains.AsSpan(chains.Length < MaxChains ? 0 : 1), chain]);
 
@@ -87,7 +89,7 @@ internal sealed class CallContext
     /// <param name="continuesChains">False for a one-way message, since no caller waits for its handler.</param>
     public void Enter(bool continuesChains)
     {
-        CallContext entered = continuesChains || chains is [] ? this : new CallContext(Values, Bytes, []);
+        CallContext entered = continuesChains ? this : WithoutChains();
         Current = Current?.chains is [.., ulong own] && !entered.IsIn(own) ? entered.WithChain(own) : entered;
     }
 
