@@ -15,8 +15,12 @@ public sealed record JobAttempt
     /// <summary>The time at which this run was first due.</summary>
     public DateTimeOffset Due { get; init; }
 
-    /// <summary>The number of the attempt, from 1. One that a graceful shutdown has cancelled is not counted.</summary>
+    /// <summary>The number of the attempt, from 1.</summary>
+    /// <remarks>One that was postponed, or cancelled by a graceful shutdown, is not counted.</remarks>
     public int Number { get; init; } = 1;
+
+    /// <summary>Whether the retries are used up, so that no attempt follows if this one fails.</summary>
+    public bool IsLast { get; init; }
 
     /// <summary>
     /// The fencing token. It is greater than that of each earlier attempt at this job and, with a limit of one, at any

@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Paxtor.JobQueues;
 
@@ -10,7 +9,11 @@ public static class JobQueueExtensions
 #pragma warning disable RS0026 // The number of type arguments tells the overloads apart.
     /// <summary>Adds a queue, and runs its jobs on this node while the host runs.</summary>
     /// <typeparam name="TJob">The type of the jobs' arguments.</typeparam>
-    /// <typeparam name="THandler">The handler, which becomes a scoped service unless it is registered.</typeparam>
+    /// <typeparam name="THandler">
+    /// The handler, which becomes a scoped service unless it is registered. It is also registered as
+    /// <see cref="IJobHandler{TJob}"/>, which can then be decorated. If you register that interface yourself, pass the
+    /// interface here.
+    /// </typeparam>
     /// <inheritdoc cref="AddJobQueue{TJob}"/>
     public static IServiceCollection AddJobQueue<
         TJob,
@@ -18,8 +21,7 @@ public static class JobQueueExtensions
     >(this IServiceCollection services, string name, Action<JobQueueOptions>? configure = null, string? cluster = null)
         where THandler : class, IJobHandler<TJob>
     {
-        Add<TJob>(services, name, configure, cluster).SetHandler<TJob, THandler>();
-        services.TryAddScoped<THandler>();
+        Add<TJob>(services, name, configure, cluster).SetHandler<TJob, THandler>(services);
         return services;
     }
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Paxtor.Foundation.Time;
 
 namespace Paxtor.JobQueues;
@@ -9,8 +10,12 @@ public sealed class JobQueueOptions
     private const int MaxWorkers = 10_000;
     private static readonly TimeSpan Longest = TimeSpan.FromDays(45);
     private static readonly TimeSpan LongestKeepFailed = TimeSpan.FromDays(3653);
+    private static readonly TimeSpan DefaultMaxBackOff = TimeSpan.FromHours(1);
+
+    private TimeSpan? chosenMaxBackOff;
 
     /// <summary>The number of jobs that this node runs at a time, from 0 to 10,000. The default is 10.</summary>
+    /// <remarks><see cref="PaxtorOptions.MaxQueueWorkers"/> limits the sum over all queues.</remarks>
     public int Workers { get; set; } = 10;
 
     /// <summary>
@@ -36,9 +41,15 @@ public sealed class JobQueueOptions
     /// <remarks>After a crash there is no delay, unless the job's previous attempt also ended in one.</remarks>
     public TimeSpan BackOff { get; set; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The longest delay before a retry, up to 45 days. The default is 1 hour.</summary>
+    /// <summary>
+    /// The longest delay before a retry, up to 45 days. The default is 1 hour, or <see cref="BackOff"/> if that is more.
+    /// </summary>
     /// <remarks>A recurring job is retried by its next due time at the latest.</remarks>
-    public TimeSpan MaxBackOff { get; set; } = TimeSpan.FromHours(1);
+    public TimeSpan MaxBackOff
+    {
+        get => chosenMaxBackOff ?? (BackOff > DefaultMaxBackOff ? BackOff : DefaultMaxBackOff);
+        set => chosenMaxBackOff = value;
+    }
 
     /// <summary>The time limit for each attempt, up to 45 days. The default is null, for no limit.</summary>
     /// <remarks>At the limit, the attempt is cancelled and fails. No other starts until its handler returns.</remarks>
@@ -70,7 +81,44 @@ public sealed class JobQueueOptions
     /// </remarks>
     public long? MaxBacklogBytes { get; set; }
 
+    /// <summary>Whether each attempt starts on a thread of its own. The default is false.</summary>
+    /// <remarks>
+    /// Set it for a handler that blocks, which would otherwise take the thread pool's threads from web requests. Code
+    /// after an <c>await</c> that has waited runs on the thread pool again.
+    /// </remarks>
+    public bool UseDedicatedThreads { get; set; }
+
+    internal ImmutableList<(object Job, EnqueueOptions Options)> RecurringJobs { get; private set; } = [];
+
     internal RetryPolicy RetryPolicy => new(new Backoff(BackOff, MaxBackOff), MaxRetries);
+
+    /// <summary>Declares a recurring job, which the host adds to the queue in the background.</summary>
+    /// <param name="id">The job's <see cref="EnqueueOptions.Id"/>.</param>
+    /// <param name="schedule">A <see cref="Schedule.Cron"/> or <see cref="Schedule.Every"/>.</param>
+    /// <param name="job">The arguments, of the queue's job type.</param>
+    /// <param name="key">The job's <see cref="EnqueueOptions.Key"/>.</param>
+    /// <remarks>
+    /// Any number of instances may declare it, and their restarts neither move nor repeat a run. A deployment that
+    /// changes or removes the declaration takes effect when the last instance with the old one has stopped. A queue can
+    /// have 1,000 declared jobs. A node whose <see cref="PaxtorOptions.TakesWork"/> is false declares nothing.
+    /// </remarks>
+    public void AddRecurringJob(string id, Schedule schedule, object job, string? key = null)
+    {
+        ArgumentNullException.ThrowIfNull(id);
+        ArgumentNullException.ThrowIfNull(schedule);
+        ArgumentNullException.ThrowIfNull(job);
+        RecurringJobs = RecurringJobs.Add(
+            (
+                job,
+                new EnqueueOptions
+                {
+                    Id = id,
+                    Schedule = schedule,
+                    Key = key,
+                }
+            )
+        );
+    }
 
     /// <summary>Returns a validated copy that has a <see cref="MaxBacklogBytes"/>.</summary>
     /// <exception cref="PaxtorConfigurationException">An option is out of range.</exception>

@@ -7,6 +7,10 @@ internal static partial class QueueLog
 {
     public const string Category = "Paxtor.JobQueues";
 
+    /// <summary>Begins the scope of all that is logged during an attempt, in any category.</summary>
+    public static Func<ILogger, string, string, int, IDisposable?> AttemptScope { get; } =
+        LoggerMessage.DefineScope<string, string, int>("Queue {JobQueue}, job {JobId}, attempt {JobAttempt}");
+
     [LoggerMessage(
         EventId = 700,
         Level = LogLevel.Warning,
@@ -98,4 +102,67 @@ internal static partial class QueueLog
             + "It keeps trying."
     )]
     public static partial void NotMonitored(ILogger log, Exception error);
+
+    [LoggerMessage(
+        EventId = 711,
+        Level = LogLevel.Information,
+        Message = "The job {Job} of the queue {Queue} is postponed by {Delay}. {Reason}"
+    )]
+    public static partial void Postponed(ILogger log, string job, string queue, TimeSpan delay, string reason);
+
+    [LoggerMessage(
+        EventId = 712,
+        Level = LogLevel.Warning,
+        Message = "The job {Job} of the queue {Queue}, and perhaps others, was enqueued or changed by an older version "
+            + "of Paxtor, and runs with an empty PaxtorRequestContext. If its handler needs a tenant or user from "
+            + "there, upgrade all instances that enqueue."
+    )]
+    public static partial void UnknownContext(ILogger log, string job, string queue);
+
+    [LoggerMessage(
+        EventId = 713,
+        Level = LogLevel.Warning,
+        Message = "The node {Node} runs jobs of the queue {Queue} with an older version of Paxtor, which gives them an "
+            + "empty PaxtorRequestContext although they were enqueued with one. If their handler needs a tenant or "
+            + "user from there, pause the queue until that node is upgraded."
+    )]
+    public static partial void OlderWorker(ILogger log, string node, string queue);
+
+    [LoggerMessage(
+        EventId = 714,
+        Level = LogLevel.Warning,
+        Message = "The {Queues} queues of this node can run {Workers} jobs at once, which may exhaust a database's "
+            + "connections. Set Paxtor:MaxQueueWorkers to the number that the node should run."
+    )]
+    public static partial void ManyWorkers(ILogger log, int queues, int workers);
+
+    [LoggerMessage(
+        EventId = 715,
+        Level = LogLevel.Warning,
+        Message = "The queue {Queue} calls {Handler} directly, and skips what is registered as IJobHandler<{JobType}>, "
+            + "such as a decorator. To run that instead, pass the interface to AddJobQueue as the handler."
+    )]
+    public static partial void DecoratorSkipped(ILogger log, string queue, string handler, string jobType);
+
+    [LoggerMessage(
+        EventId = 716,
+        Level = LogLevel.Warning,
+        Message = "No queue runs the job filter {Filter}. Unless another filter calls it, register it as "
+            + "IQueuedJobFilter, without a key."
+    )]
+    public static partial void FilterUnused(ILogger log, string filter);
+
+    [LoggerMessage(
+        EventId = 717,
+        Level = LogLevel.Information,
+        Message = "Applied the declaration of the recurring job {Job} of the queue {Queue}: {Schedule}."
+    )]
+    public static partial void DeclarationApplied(ILogger log, string job, string queue, Schedule schedule);
+
+    [LoggerMessage(
+        EventId = 718,
+        Level = LogLevel.Information,
+        Message = "Deleted the recurring job {Job} of the queue {Queue}, which no running instance declares."
+    )]
+    public static partial void DeclarationRemoved(ILogger log, string job, string queue);
 }

@@ -131,6 +131,7 @@ internal static class QueueTelemetry
         {
             AttemptEnd.Completed => "completed",
             AttemptEnd.Cancelled => "cancelled",
+            AttemptEnd.Postponed => "postponed",
             AttemptEnd.ShutDown or AttemptEnd.Lost => "interrupted",
             _ => "failed",
         };

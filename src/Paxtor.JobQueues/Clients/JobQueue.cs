@@ -12,6 +12,9 @@ internal abstract class JobQueue(PaxtorNode node, string name, JobQueueOptions o
     public NodeQueues Queues { get; } = NodeQueues.Of(node);
 
     public JobQueueOptions Options { get; } = options.Resolve(name, node.DefaultBacklogBytes);
+
+    /// <inheritdoc cref="DeclarationReader.Read"/>
+    public abstract Dictionary<string, DeclaredJob> ReadDeclarations();
 }
 
 /// <summary>Serializes the arguments of a queue's jobs, and enqueues them.</summary>
@@ -57,6 +60,8 @@ internal sealed class JobQueue<TJob> : JobQueue, IJobQueue<TJob>, IOutboxQueue<T
         }
     }
 
+    public override Dictionary<string, DeclaredJob> ReadDeclarations() => DeclarationReader.Read(this);
+
     /// <summary>Checks and serializes a job. The node need not have started.</summary>
     public NewJob Prepare(TJob job, EnqueueOptions? options)
     {
@@ -66,7 +71,8 @@ internal sealed class JobQueue<TJob> : JobQueue, IJobQueue<TJob>, IOutboxQueue<T
 
     private async Task<EnqueueResult> SendAsync(NewJob job, CancellationToken cancellationToken)
     {
-        long pending = Interlocked.Add(ref pendingBytes, job.Record.Size);
+        long size = job.Record.Size + job.Record.Context!.Length;
+        long pending = Interlocked.Add(ref pendingBytes, size);
         try
         {
             if (pending > MaxPendingBytes)
@@ -84,7 +90,7 @@ internal sealed class JobQueue<TJob> : JobQueue, IJobQueue<TJob>, IOutboxQueue<T
         }
         finally
         {
-            Interlocked.Add(ref pendingBytes, -job.Record.Size);
+            Interlocked.Add(ref pendingBytes, -size);
         }
     }
 

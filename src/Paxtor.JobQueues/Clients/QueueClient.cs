@@ -36,6 +36,7 @@ internal sealed class QueueClient(QueueStore queue, TimeSpan patience)
     )
     {
         StoredJob record = job.Record.Id.Length > 0 ? job.Record : job.Record with { Id = NewId() };
+        queue.OlderNodes.OnEnqueue(record);
         JobChange? claim = record.Due <= queue.Now && writer.IsIdle ? queue.OfferToWorkers?.Invoke(record.Id) : null;
         writer.Submit(
             new JobChange(record.Id, (old, moment) => JobTransitions.Enqueue(old, record, job.Replaces, moment))
@@ -64,12 +65,28 @@ internal sealed class QueueClient(QueueStore queue, TimeSpan patience)
         CancellationToken cancellationToken
     )
     {
+        ChangeResult result = await ChangeAsync(id, transition, null, cancellationToken).ConfigureAwait(false);
+        return result.Error is null ? result.IsChanged : throw result.Error;
+    }
+
+    /// <summary>Applies a transition, and makes another write in the same commit.</summary>
+    public ValueTask<ChangeResult> ChangeAsync(
+        string id,
+        Func<StoredJob?, Moment, StoredJob?> transition,
+        GuardedWrite? companion,
+        CancellationToken cancellationToken
+    )
+    {
         LoopCompletion<ChangeResult> done = new(queue.Loop);
         writer.Submit(
-            new JobChange(id, transition) { Cancellation = cancellationToken, OnDone = r => done.TrySetResult(r) }
+            new JobChange(id, transition)
+            {
+                Companion = companion,
+                Cancellation = cancellationToken,
+                OnDone = result => done.TrySetResult(result),
+            }
         );
-        ChangeResult result = await done.Task.ConfigureAwait(false);
-        return result.Error is null ? result.IsChanged : throw result.Error;
+        return done.Task;
     }
 
     /// <summary>Writes the record even if it stays the same, so that no late copy of an earlier request can.</summary>

@@ -8,7 +8,7 @@ namespace Paxtor.JobQueues;
 /// <summary>Runs a queue's workers from the moment at which the host has started until it begins to stop.</summary>
 /// <param name="hosted">The node.</param>
 /// <param name="queue">The queue.</param>
-/// <param name="createBinder">Takes what to call if the services are disposed. Returns null without a handler.</param>
+/// <param name="createBinder">Takes what to call if the services are disposed. Returns null without workers.</param>
 internal sealed class QueueHost(HostedNode hosted, JobQueue queue, Func<Action, JobBinder?> createBinder)
     : IHostedLifecycleService,
         IAsyncDisposable,
@@ -30,12 +30,13 @@ internal sealed class QueueHost(HostedNode hosted, JobQueue queue, Func<Action, 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         JobBinder? binder = createBinder(CancelAttempts);
-        if (binder is null || queue.Options.Workers == 0 || !hosted.RunsServices)
+        if (binder is null)
             return;
+        NodeWorkerLimit? limit = queue.Queues.WorkerLimit;
         QueueWorkers created = await queue
             .Queues.ChangeAsync(
                 queue.Name,
-                client => ValueTask.FromResult(new QueueWorkers(client.Queue, queue.Options, binder)),
+                client => ValueTask.FromResult(new QueueWorkers(client.Queue, queue.Options, binder, limit)),
                 cancellationToken
             )
             .ConfigureAwait(false);

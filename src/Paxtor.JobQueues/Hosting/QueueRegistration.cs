@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
@@ -9,14 +10,14 @@ namespace Paxtor.JobQueues;
 /// <summary>A queue of the application. Its <see cref="JobQueue"/> is a service keyed by its name.</summary>
 internal sealed class QueueRegistration(string name, Type jobType, string cluster)
 {
-    private Type? handlerType;
-    private Func<IServiceProvider, Action, JobBinder>? createBinder;
-
     public string Name => name;
 
     public Type JobType => jobType;
 
-    private string Cluster => cluster;
+    public string Cluster => cluster;
+
+    /// <summary>Null if the application only enqueues.</summary>
+    public HandlerRegistration? Handler { get; private set; }
 
     /// <summary>Registers a queue's services, unless an earlier call has.</summary>
     public static QueueRegistration Add<TJob>(IServiceCollection services, string name, string cluster)
@@ -53,8 +54,11 @@ internal sealed class QueueRegistration(string name, Type jobType, string cluste
             queue.NodeOf(s).Node.GetJobQueues()
         );
         services.AddSingleton<IHostedService>(s => new QueueHost(queue.NodeOf(s), queue.Resolve(s), onDisposed =>
-            queue.createBinder?.Invoke(s, onDisposed)
+            queue.CreateBinder<TJob>(s, onDisposed)
         ));
+        services.AddSingleton<IHostedService>(queue.CreateDeclarationHost);
+        if (earlier.Length == 0)
+            services.AddSingleton<IHostedService>(s => new QueueStartCheck(services, s));
         if (!Array.Exists(earlier, other => other.Cluster == cluster))
             services.AddSingleton<IHostedService>(queue.CreateMonitor);
         return queue;
@@ -62,53 +66,44 @@ internal sealed class QueueRegistration(string name, Type jobType, string cluste
 
     public JobQueue Resolve(IServiceProvider services) => services.GetRequiredKeyedService<JobQueue>(name);
 
-    public void SetHandler<TJob, THandler>()
+    public void SetHandler<
+        TJob,
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] THandler
+    >(IServiceCollection services)
         where THandler : class, IJobHandler<TJob>
     {
-        if (handlerType is not null && handlerType != typeof(THandler))
+        if (Handler is not null && Handler.Type != typeof(THandler))
             throw Conflict("handler");
-        handlerType = typeof(THandler);
-        createBinder = (services, onDisposed) =>
+        Handler ??= HandlerRegistration.Add<TJob, THandler>(services);
+    }
+
+    /// <summary>Returns the number of the queue's workers that the host starts.</summary>
+    public int CountWorkers(IServiceProvider services) =>
+        Handler is not null && NodeOf(services).TakesWork ? Resolve(services).Options.Workers : 0;
+
+    private JobBinder? CreateBinder<TJob>(IServiceProvider services, Action onDisposed)
+    {
+        if (CountWorkers(services) == 0)
+            return null;
+        JobQueue queue = Resolve(services);
+        ArgumentReader<TJob> reader = new(queue.Queues.Node, name, queue.Queues.Log);
+        ScopedHandler<TJob> handler = new(
+            services.GetRequiredService<IServiceScopeFactory>(),
+            Handler!.ChooseService(services, queue),
+            queue.Options.UseDedicatedThreads,
+            onDisposed
+        );
+        return arguments =>
         {
-            NodeQueues queues = Resolve(services).Queues;
-            ArgumentReader<TJob> reader = new(queues.Node, name, queues.Log);
-            IServiceScopeFactory scopes = services.GetRequiredService<IServiceScopeFactory>();
-            return arguments =>
-            {
-                TJob job = reader.Read(arguments);
-                return (attempt, token) => RunInScopeAsync<TJob, THandler>(scopes, onDisposed, job, attempt, token);
-            };
+            TJob job = reader.Read(arguments);
+            return attempt => handler.RunAsync(job, attempt);
         };
     }
 
-    private static async Task RunInScopeAsync<TJob, THandler>(
-        IServiceScopeFactory scopes,
-        Action onDisposed,
-        TJob job,
-        JobAttempt attempt,
-        CancellationToken cancellationToken
-    )
-        where THandler : class, IJobHandler<TJob>
+    private DeclarationHost CreateDeclarationHost(IServiceProvider services)
     {
-        AsyncServiceScope scope;
-        try
-        {
-            scope = scopes.CreateAsyncScope();
-        }
-        catch (ObjectDisposedException)
-        {
-            // The host is being disposed without a stop, and it is not this queue's turn yet. As a failure of the job,
-            // this would cost the whole backlog an attempt.
-            onDisposed();
-            await Task.Delay(Timeout.Infinite, cancellationToken).ConfigureAwait(false);
-            throw;
-        }
-
-        await using (scope.ConfigureAwait(false))
-        {
-            THandler handler = scope.ServiceProvider.GetRequiredService<THandler>();
-            await handler.RunAsync(job, attempt, cancellationToken).ConfigureAwait(false);
-        }
+        string application = services.GetService<IHostEnvironment>()?.ApplicationName ?? "";
+        return new DeclarationHost(NodeOf(services), Resolve(services), CountWorkers(services) > 0, application);
     }
 
     private static JobQueue<TJob> ResolveOnly<TJob>(IServiceProvider services)
@@ -135,8 +130,7 @@ internal sealed class QueueRegistration(string name, Type jobType, string cluste
         List<string> others = [];
         foreach (QueueRegistration queue in services.GetServices<QueueRegistration>())
         {
-            bool hasWorkers = queue.handlerType is not null && queue.Resolve(services).Options.Workers > 0;
-            if (queue.Cluster == cluster && !hasWorkers)
+            if (queue.Cluster == cluster && queue.CountWorkers(services) == 0)
                 withoutWorkers.Add(queue.Name);
             else
                 others.Add(queue.Name);

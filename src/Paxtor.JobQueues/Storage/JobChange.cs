@@ -48,6 +48,9 @@ internal sealed class JobChange(string id, Func<StoredJob?, Moment, StoredJob?> 
     /// <summary>The outbox row that it enqueues.</summary>
     public OutboxOrigin? Origin { get; init; }
 
+    /// <summary>A write to make with it. If that key has changed, it fails as cancelled.</summary>
+    public GuardedWrite? Companion { get; init; }
+
     /// <summary>A second transition in the same commit, after the limit of the job's key has been applied.</summary>
     public Func<StoredJob?, Moment, StoredJob?>? Claim { get; init; }
 
@@ -56,6 +59,12 @@ internal sealed class JobChange(string id, Func<StoredJob?, Moment, StoredJob?> 
 
     /// <summary>The timestamp at which the writer got it.</summary>
     public long SubmittedAt { get; set; }
+}
+
+/// <summary>A put or deletion of one key, and the mod revision that the key must have; 0 if it is missing.</summary>
+internal sealed record GuardedWrite(Operation Write, long Revision)
+{
+    public StoreKey Key => Write.Range.Start;
 }
 
 /// <summary>The outbox row that a job comes from.</summary>

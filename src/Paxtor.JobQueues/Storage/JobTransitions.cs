@@ -18,10 +18,10 @@ internal enum AttemptEnd
     /// <summary>Its session ended.</summary>
     Lost,
 
-    /// <summary>It threw <see cref="RetryLaterException"/>.</summary>
+    /// <summary>It threw <see cref="PostponeJobException"/>.</summary>
     Postponed,
 
-    /// <summary>It threw <see cref="DoNotRetryException"/>.</summary>
+    /// <summary>It threw <see cref="FailJobException"/>.</summary>
     Abandoned,
 }
 

@@ -124,6 +124,12 @@ internal sealed class QueueBatch(QueueStore queue, Session session, BatchReads r
         StoreKey[] rows = [.. changes.Where(static c => c.Origin is not null).Select(static c => c.Origin!.Receipt)];
         if (rows.Length > 0)
             await reads.LoadRevisionsAsync([queue.Keys.Relayed, .. rows]).ConfigureAwait(false);
+        StoreKey[] guarded =
+        [
+            .. changes.Where(static c => c.Companion is not null).Select(static c => c.Companion!.Key),
+        ];
+        if (guarded.Length > 0)
+            await reads.LoadRevisionsAsync(guarded).ConfigureAwait(false);
     }
 
     private ChangeResult Apply(JobChange change, Moment moment)
@@ -134,6 +140,9 @@ internal sealed class QueueBatch(QueueStore queue, Session session, BatchReads r
             return ChangeResult.Failed(new OperationCanceledException("Another node has relayed outbox rows."));
         if (origin is not null && (reads.Revisions[origin.Receipt] != 0 || receipts.Contains(origin.Receipt)))
             return new ChangeResult(IsChanged: false, before);
+        GuardedWrite? companion = change.Companion;
+        if (companion is not null && companion.Revision != reads.Revisions[companion.Key])
+            return ChangeResult.Failed(new OperationCanceledException("Another node has made a change first."));
 
         StoredJob? after = change.Transition(before, moment);
         bool grows = after?.Size > (before?.Size ?? 0);
@@ -154,6 +163,12 @@ internal sealed class QueueBatch(QueueStore queue, Session session, BatchReads r
             receipts.Add(origin.Receipt);
             edit.Conditions.Add(Compare.CreateIs(origin.Receipt, 0));
             edit.Operations.Add(Operation.Put(origin.Receipt, QueueKeys.Number(moment.Now)));
+        }
+
+        if (companion is not null)
+        {
+            edit.Conditions.Add(Compare.ModIs(companion.Key, companion.Revision));
+            edit.Operations.Add(companion.Write);
         }
 
         return new ChangeResult(isChanged, after);

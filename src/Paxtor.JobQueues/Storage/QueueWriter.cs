@@ -197,7 +197,11 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey keyPrefix)
     }
 
     private Operation PutCommitNumber(Session session) =>
-        Operation.Put(keyPrefix.Append(QueueKeys.Number(session.Lease.Value)), QueueKeys.Number(order), session.Lease);
+        Operation.Put(
+            keyPrefix.Append(QueueKeys.Number(session.Lease.Value)),
+            QueueKeys.WriterValue(order),
+            session.Lease
+        );
 
     private async ValueTask FindOutcomeAsync(Session session, QueueBatch batch)
     {

@@ -218,7 +218,7 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
         StoreKey own = keys.Workers.Append(QueueKeys.Number(session.Lease.Value));
         List<Operation> puts =
         [
-            Operation.Put(own, default, session.Lease),
+            Operation.Put(own, QueueKeys.WriterValue(commit: 0), session.Lease),
             Operation.Put(keys.Signal, QueueSignal.Inspect.Encode(), session.Lease),
         ];
         if (queue.Head.Revision == 0)

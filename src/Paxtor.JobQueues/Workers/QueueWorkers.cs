@@ -11,6 +11,7 @@ internal sealed class QueueWorkers
     private readonly QueueStore queue;
     private readonly JobQueueOptions options;
     private readonly JobBinder binder;
+    private readonly NodeWorkerLimit? nodeLimit;
     private readonly Stack<int> free;
     private readonly LoopAutoResetEvent released;
 
@@ -26,11 +27,12 @@ internal sealed class QueueWorkers
     private bool isStopping;
     private bool isCancelled;
 
-    public QueueWorkers(QueueStore queue, JobQueueOptions options, JobBinder binder)
+    public QueueWorkers(QueueStore queue, JobQueueOptions options, JobBinder binder, NodeWorkerLimit? nodeLimit = null)
     {
         this.queue = queue;
         this.options = options;
         this.binder = binder;
+        this.nodeLimit = nodeLimit;
         free = new Stack<int>(Enumerable.Range(0, options.Workers));
         released = new LoopAutoResetEvent(queue.Loop);
         Writer = new QueueWriter(queue, queue.Keys.Workers);
@@ -46,12 +48,21 @@ internal sealed class QueueWorkers
 
     public IReadOnlyCollection<RunningAttempt> Running => running.Values;
 
-    private bool IsClaiming => free.Count + running.Count < options.Workers;
+    /// <summary>The number of workers that run or claim a job.</summary>
+    public int Busy => options.Workers - free.Count;
+
+    /// <summary>Whether a job that <see cref="TryClaim"/> has not found may be on its way from the store.</summary>
+    public bool IsLookingForJobs => MayClaim && Scanner.IsReading;
+
+    private bool IsClaiming => Busy > running.Count;
+
+    private bool MayClaim => free.Count > 0 && !isStopping && !queue.Head.IsPaused;
 
     public void Start()
     {
         queue.LimitPerKey = options.LimitPerKey;
         queue.OfferToWorkers = ClaimWithEnqueue;
+        nodeLimit?.Add(this);
         Upkeep.Start();
     }
 
@@ -76,22 +87,47 @@ internal sealed class QueueWorkers
     /// <summary>Claims jobs for the free workers.</summary>
     public void Dispatch()
     {
-        Session? session = queue.Node.Sessions.Valid;
-        if (session is null || isStopping || queue.Head.IsPaused)
+        if (nodeLimit is not null)
+        {
+            nodeLimit.Dispatch();
             return;
+        }
+
+        bool hasClaimed = true;
+        while (hasClaimed)
+            hasClaimed = TryClaim();
+    }
+
+    /// <summary>Claims one job, if there is one and a worker is free.</summary>
+    public bool TryClaim()
+    {
+        Session? session = MayClaim ? queue.Node.Sessions.Valid : null;
+        if (session is null)
+            return false;
         // While this node's claims are on their way, so are those of the others, whose jobs then only seem ready.
-        while (free.Count > 0 && Scanner.TryTake(mayTakeFromOtherNodes: !IsClaiming, out JobVersion ready))
+        while (Scanner.TryTake(mayTakeFromOtherNodes: !IsClaiming, out JobVersion ready))
         {
             if (!held.TryGetValue(ready.Job!.Id, out JobVersion skipped))
+            {
                 Writer.Submit(PrepareClaim(session, ready.Job.Id, ready));
-            else if (ready.Revision > skipped.Revision)
+                return true;
+            }
+
+            if (ready.Revision > skipped.Revision)
                 held[ready.Job.Id] = ready;
         }
+
+        return false;
     }
 
     /// <summary>Ends an attempt whose session no longer exists.</summary>
-    public StoredJob? EndLost(StoredJob? job, long lease, Moment moment) =>
-        End(job, lease, AttemptEnd.Lost, $"The node {job?.Node} crashed or lost its session.", moment);
+    public StoredJob? EndLost(StoredJob? job, long lease, Moment moment)
+    {
+        if (!JobTransitions.RunsUnder(job, lease))
+            return job;
+        string error = $"The node {job!.Node} crashed or lost its session.";
+        return JobTransitions.End(job, AttemptEnd.Lost, error, options, queue.Loop.Random, moment);
+    }
 
     /// <summary>Logs and counts what has become of a job whose attempt has failed.</summary>
     public void ReportFailure(StoredJob? job, Exception? error)
@@ -112,10 +148,13 @@ internal sealed class QueueWorkers
         }
     }
 
-    private StoredJob? End(StoredJob? job, long lease, AttemptEnd end, string error, Moment moment) =>
-        JobTransitions.RunsUnder(job, lease)
-            ? JobTransitions.End(job!, end, error, options, queue.Loop.Random, moment)
-            : job;
+    private StoredJob? End(StoredJob? job, RunningAttempt attempt, Moment moment)
+    {
+        if (!JobTransitions.RunsUnder(job, attempt.Job.Lease))
+            return job;
+        TimeSpan delay = attempt.Postponement?.Delay ?? TimeSpan.Zero;
+        return JobTransitions.End(job!, attempt.End, attempt.ErrorText, options, queue.Loop.Random, moment, delay);
+    }
 
     /// <summary>
     /// Returns a claim for the commit that enqueues a job, which then needs no second commit and no signal. Returns
@@ -126,6 +165,8 @@ internal sealed class QueueWorkers
         // The callers' writer does not register the session, without which the attempt would look orphaned.
         Session? session = Upkeep.Registered;
         if (session?.IsValid != true || isStopping || held.ContainsKey(id))
+            return null;
+        if (nodeLimit?.Room <= 0)
             return null;
 
         // Nor does it wait for the end of a worker's last job, which has the same entry in the index.
@@ -161,13 +202,14 @@ internal sealed class QueueWorkers
                 return;
             }
 
-            RunningAttempt attempt = new(queue, session, result.Stored);
+            RunningAttempt attempt = new(queue, options, session, result.Stored);
+            queue.OlderNodes.OnAttempt(attempt.Job);
             running.Add(worker, attempt);
             if (Upkeep.InspectionRevision > result.Stored.Revision)
                 Upkeep.InspectSoon(); // A request to stop the job may have overtaken this answer.
             if (isCancelled)
                 attempt.Cancel(AttemptEnd.ShutDown);
-            attempt.Start(binder, options.RunTimeout, OnReturned);
+            attempt.Start(binder, OnReturned);
             Dispatch();
         }
     }
@@ -185,7 +227,7 @@ internal sealed class QueueWorkers
     {
         string id = attempt.Job.Id;
         Writer.Submit(
-            new JobChange(id, (job, moment) => End(job, attempt.Job.Lease, attempt.End, attempt.ErrorText, moment))
+            new JobChange(id, (job, moment) => End(job, attempt, moment))
             {
                 Expected = attempt.Claim,
                 Session = attempt.Session,
@@ -203,6 +245,8 @@ internal sealed class QueueWorkers
                 QueueLog.ThrewWhenCancelled(queue.Log, attempt.Error, id, queue.Keys.Name);
             else if (attempt.Error is not null)
                 ReportFailure(result.Job, attempt.Error);
+            else if (attempt.Postponement is { } later)
+                QueueLog.Postponed(queue.Log, id, queue.Keys.Name, later.Delay, later.Message);
         }
     }
 

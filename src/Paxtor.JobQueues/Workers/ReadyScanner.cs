@@ -29,6 +29,7 @@ internal sealed class ReadyScanner(QueueStore queue, int workers, Action onFound
     private readonly LoopAutoResetEvent pause = new(queue.Loop);
     private ReadyScan scan = new(period: 0);
     private bool isReading;
+    private bool hasReadFailed;
 
     /// <summary>
     /// The earliest time of a ready job that the current scan may miss; null if no further scan is needed. Scans start
@@ -45,6 +46,9 @@ internal sealed class ReadyScanner(QueueStore queue, int workers, Action onFound
 
     /// <summary>Whether it knows of no job that this node should take.</summary>
     public bool IsIdle => IsScanFinished && nextScanFrom is null;
+
+    /// <summary>Whether a read is under way, other than the repetition of one that has failed.</summary>
+    public bool IsReading => isReading && !hasReadFailed;
 
     private long Period => queue.Now / JobAssignment.PeriodMilliseconds;
 
@@ -157,12 +161,14 @@ internal sealed class ReadyScanner(QueueStore queue, int workers, Action onFound
 
             if (page is not null)
                 AddPage(current, (await page.Value.ConfigureAwait(false)).Results[0].Items, pageSize);
+            hasReadFailed = false;
         }
 #pragma warning disable CA1031 // It is reported. If it left this method, it would end the node.
         catch (Exception e)
 #pragma warning restore CA1031
         {
             queue.Report(e);
+            hasReadFailed = true;
             await pause.WaitAsync(PauseAfterError).ConfigureAwait(false);
         }
 

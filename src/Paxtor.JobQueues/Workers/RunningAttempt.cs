@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Paxtor.Foundation.Loop;
+using Paxtor.Foundation.Text;
 using Paxtor.Processes;
 using Paxtor.Sessions;
 using Paxtor.Store;
@@ -7,11 +8,12 @@ using Paxtor.Store;
 namespace Paxtor.JobQueues;
 
 /// <summary>Deserializes a job's arguments, and returns the code that runs an attempt with them.</summary>
-internal delegate Func<JobAttempt, CancellationToken, Task> JobBinder(byte[] arguments);
+internal delegate Func<RunningAttempt, Task> JobBinder(byte[] arguments);
 
 /// <summary>Runs a claimed job's handler off the loop, and cancels it when it must stop.</summary>
 #pragma warning disable CA1001 // The source has no timer, and may be cancelled at any time.
-internal sealed class RunningAttempt(QueueStore queue, Session session, JobVersion claim) : SessionResource
+internal sealed class RunningAttempt(QueueStore queue, JobQueueOptions options, Session session, JobVersion claim)
+    : SessionResource
 #pragma warning restore CA1001
 {
     private readonly CancellationTokenSource cancellation = new();
@@ -26,9 +28,30 @@ internal sealed class RunningAttempt(QueueStore queue, Session session, JobVersi
 
     public StoredJob Job => claim.Job!;
 
+    /// <summary>What the handler is told.</summary>
+    public JobAttempt Info { get; } =
+        new()
+        {
+            Queue = queue.Keys.Name,
+            Id = claim.Job!.Id,
+            Key = claim.Job.Key.Length == 0 ? null : claim.Job.Key,
+            Due = StoredTime.Read(claim.Job.Due),
+            Number = claim.Job.Attempts,
+            IsLast = options.RetryPolicy.IsExhaustedBy(claim.Job.Attempts),
+            Token = session.TokenBase + claim.Revision,
+        };
+
+    public CancellationToken Token => cancellation.Token;
+
+    /// <summary>Whether a handler that still runs can no longer complete the job.</summary>
+    public bool IsCutShort => !session.IsValid || Volatile.Read(ref ending) is not null;
+
     public AttemptEnd End => ending!.End;
 
     public Exception? Error => ending!.Error;
+
+    /// <summary>What the handler has asked for, if it has postponed the job.</summary>
+    public PostponeJobException? Postponement => ending!.Postponement;
 
     /// <summary>The text of <see cref="Error"/>, taken off the loop since it can run the application's code.</summary>
     public string ErrorText { get; private set; } = "";
@@ -39,11 +62,12 @@ internal sealed class RunningAttempt(QueueStore queue, Session session, JobVersi
     private ProcessScheduler Scheduler => queue.Node.Processes!.Scheduler;
 
     /// <summary>Starts the handler. Calls back on the loop once it has returned.</summary>
-    public void Start(JobBinder binder, TimeSpan? limit, Action<RunningAttempt> onReturned)
+    public void Start(JobBinder binder, Action<RunningAttempt> onReturned)
     {
         IsWorking = true;
         if (!session.TryAttach(this))
             MarkLost();
+        TimeSpan? limit = options.RunTimeout;
         if (limit is not null)
         {
             timeout = queue.Loop.CreateTimer(_ => TimeOut(limit.Value), null);
@@ -59,6 +83,10 @@ internal sealed class RunningAttempt(QueueStore queue, Session session, JobVersi
         if (TryEnd(end, error))
             Scheduler.Queue(static attempt => attempt.RunLostCallbacks(), this);
     }
+
+    /// <summary>Returns how the attempt ends if its handler now throws the exception.</summary>
+    public AttemptEnd EndAfter(Exception error) =>
+        Volatile.Read(ref ending)?.End ?? (session.IsValid ? Ending.Of(error).End : AttemptEnd.Lost);
 
     public override bool MarkLost()
     {
@@ -78,8 +106,9 @@ internal sealed class RunningAttempt(QueueStore queue, Session session, JobVersi
         }
     }
 
-    private bool TryEnd(AttemptEnd end, Exception? error = null) =>
-        Interlocked.CompareExchange(ref ending, new Ending(end, error), null) is null;
+    private bool TryEnd(AttemptEnd end, Exception? error = null) => TryEnd(new Ending(end, error));
+
+    private bool TryEnd(Ending first) => Interlocked.CompareExchange(ref ending, first, null) is null;
 
     private void TimeOut(TimeSpan limit)
     {
@@ -111,32 +140,43 @@ internal sealed class RunningAttempt(QueueStore queue, Session session, JobVersi
 
     private async Task CallHandlerAsync(JobBinder binder)
     {
-        JobAttempt attempt = new()
-        {
-            Queue = queue.Keys.Name,
-            Id = Job.Id,
-            Key = Job.Key.Length == 0 ? null : Job.Key,
-            Due = StoredTime.Read(Job.Due),
-            Number = Job.Attempts,
-            Token = session.TokenBase + claim.Revision,
-        };
         try
         {
-            Func<JobAttempt, CancellationToken, Task> handler = binder(Job.Arguments);
+            using IDisposable? scope = QueueLog.AttemptScope(
+                queue.Log,
+                Info.Queue,
+                VisibleText.Line(Info.Id),
+                Info.Number
+            );
+            JobContext.Read(Job)?.Enter(continuesChains: false);
+            Func<RunningAttempt, Task> handler = binder(Job.Arguments);
             // The thread pool may have been starved, or the process paused, since the claim.
-            if (session.IsValid && Volatile.Read(ref ending) is null)
-                await handler(attempt, cancellation.Token).ConfigureAwait(OwnContext.IsCurrent);
+            if (!IsCutShort)
+                await handler(this).ConfigureAwait(OwnContext.IsCurrent);
             TryEnd(session.IsValid ? AttemptEnd.Completed : AttemptEnd.Lost);
         }
 #pragma warning disable CA1031 // It is logged, and stored with the job.
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            bool isFirst = TryEnd(AttemptEnd.Failed, e);
+            bool isFirst = TryEnd(Ending.Of(e));
             if (!isFirst && e is not OperationCanceledException)
                 QueueLog.ThrewWhenCancelled(queue.Log, e, Job.Id, queue.Keys.Name);
         }
     }
 
-    private sealed record Ending(AttemptEnd End, Exception? Error);
+    private sealed record Ending(AttemptEnd End, Exception? Error, PostponeJobException? Postponement = null)
+    {
+        public static Ending Of(Exception error)
+        {
+            // Task.Wait and Task.Result wrap the exceptions of a synchronous handler.
+            Exception cause = error is AggregateException { InnerExceptions: [Exception only] } ? only : error;
+            return cause switch
+            {
+                PostponeJobException later => new Ending(AttemptEnd.Postponed, null, later),
+                FailJobException => new Ending(AttemptEnd.Abandoned, cause),
+                _ => new Ending(AttemptEnd.Failed, error),
+            };
+        }
+    }
 }

@@ -120,6 +120,9 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// <inheritdoc cref="StoreEngine.DefaultBacklogBytes"/>
     internal long DefaultBacklogBytes => settings.Engine?.DefaultBacklogBytes ?? StoreEngine.MemoryBacklogBytes;
 
+    /// <inheritdoc cref="PaxtorOptions.MaxQueueWorkers"/>
+    internal int? MaxQueueWorkers => settings.Options.MaxQueueWorkers;
+
     /// <summary>For services, which may be injected before the start.</summary>
     internal (ILocks Locks, IProcesses Processes, INames Names) Early =>
         (deferredLocks, deferredProcesses, deferredNames);

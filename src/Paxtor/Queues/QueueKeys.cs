@@ -8,7 +8,8 @@ namespace Paxtor.JobQueues;
 /// <remarks>
 /// <code>
 /// paxtor/state/wq/NAME                          Queue
-/// paxtor/state/w/NAME/from/ROW                  an outbox row was enqueued, and may still exist
+/// paxtor/state/w/NAME/declared/ID               Declaration, for a recurring job that an application declares
+///                    /from/ROW                  an outbox row was enqueued, and may still exist
 ///                    /job/ID                    StoredJob
 /// paxtor/wake/q/NAME/STAGE/ AT ORDER ID         the index of each stage but "running"; see EntryValueOf
 ///                   /running/ LEASE WORKER      the same; its revision is the attempt's fencing token
@@ -17,8 +18,9 @@ namespace Paxtor.JobQueues;
 ///                   /gate/KEY                   AdmittedCount, while the key has admitted jobs
 ///                   /count/ NUMBER              QueueCounts, in one of several counters
 ///                   /relayed                    rewritten whenever keys under from/ are deleted
-///                   /worker/ LEASE              under that lease: the number of a writer's last commit
+///                   /worker/ LEASE              under that lease: a writer's last commit; see WriterValue
 ///                   /client/ LEASE              the same
+///                   /declarer/ LEASE            under that lease: the hashes of the jobs that a node declares
 /// paxtor/queues/NAME                            QueueSignal, the only key that can be watched
 /// </code>
 /// Numbers have 8 bytes, big-endian. Backups skip <c>wake/</c>, and <see cref="QueueBackup"/> rebuilds it.
@@ -47,6 +49,8 @@ internal sealed class QueueKeys
         Counts = indexes.Append("count/");
         Workers = indexes.Append("worker/");
         Clients = indexes.Append("client/");
+        Declarations = WellKnownKeys.QueuedJobPrefix.Append($"{name}/declared/");
+        Declarers = indexes.Append("declarer/");
     }
 
     public static StoreKey AllQueues { get; } = WellKnownKeys.StatePrefix.Append("wq/"u8);
@@ -73,6 +77,10 @@ internal sealed class QueueKeys
     public StoreKey Workers { get; }
 
     public StoreKey Clients { get; }
+
+    public StoreKey Declarations { get; }
+
+    public StoreKey Declarers { get; }
 
     public static bool IsName(string name) =>
         name.Length is > 0 and <= MaxNameChars
@@ -108,6 +116,12 @@ internal sealed class QueueKeys
         BinaryPrimitives.WriteInt64BigEndian(bytes, number);
         return bytes;
     }
+
+    /// <summary>Returns the value of a writer's key: the version 1, and the number of its last commit.</summary>
+    public static byte[] WriterValue(long commit) => [1, .. Number(commit)];
+
+    /// <summary>Whether a writer's key is that of an 8f85121c node, whose value is empty or only the number.</summary>
+    public static bool IsOlderWriter(KeyValue writer) => writer.Value.Length <= sizeof(long);
 
     /// <summary>Returns the value of a job's index entries: its id and, if it is ready, a null byte and key.</summary>
     public static byte[] EntryValueOf(StoredJob job) =>

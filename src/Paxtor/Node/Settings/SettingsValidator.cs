@@ -22,6 +22,7 @@ internal static class SettingsValidator
         string cluster = NameSetting.ReadCluster(options);
         MembershipSetting.CheckDurability(options);
         LockSetting.Check(options.Locks);
+        QueueSetting.Check(options);
 
         // An engine adds its own rules here: EngineRules for PostgreSql:*, and EtcdSettings for Etcd:*.
         EngineSetting.Check(options, cluster);

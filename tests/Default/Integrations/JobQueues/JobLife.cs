@@ -7,6 +7,7 @@ internal sealed class JobLife(Random random, HashSet<string> seen)
 {
     private const long Minute = 60_000;
     private static readonly TimeSpan KeepFailed = TimeSpan.FromMinutes(30);
+    private static readonly TimeSpan Postponement = TimeSpan.FromMinutes(40);
 
     private readonly JobQueueOptions options = new()
     {
@@ -31,7 +32,7 @@ internal sealed class JobLife(Random random, HashSet<string> seen)
         StoredJob? before = job;
         bool endsAttempt = before?.Stage == JobStage.Running && random.Next(4) > 0;
         if (endsAttempt)
-            End((AttemptEnd)random.Next(5));
+            End(random.GetItems(Enum.GetValues<AttemptEnd>(), 1)[0]);
         else
             Request();
 
@@ -74,6 +75,7 @@ internal sealed class JobLife(Random random, HashSet<string> seen)
         };
         byte[] arguments = BitConverter.GetBytes(moment.Order);
         StoredJob sent = NewJob.Create(arguments, wanted, DateTimeOffset.FromUnixTimeMilliseconds(moment.Now)).Record;
+        sent = sent with { Context = arguments };
         StoredJob? before = job;
         job = JobTransitions.Enqueue(before, sent, wanted.Replace, moment);
 
@@ -160,7 +162,7 @@ internal sealed class JobLife(Random random, HashSet<string> seen)
     private void End(AttemptEnd end)
     {
         StoredJob running = job!;
-        job = JobTransitions.End(running, end, new string('x', 3000), options, random, moment);
+        job = JobTransitions.End(running, end, new string('x', 3000), options, random, moment, Postponement);
         Assert.NotEqual(JobStage.Running, job?.Stage);
         if (running.Successor is not null)
         {
@@ -187,6 +189,15 @@ internal sealed class JobLife(Random random, HashSet<string> seen)
             );
             seen.Add("shut down");
         }
+        else if (end == AttemptEnd.Postponed)
+        {
+            Assert.Equal(
+                (JobStage.Scheduled, moment.Now + (40 * Minute), running.Attempts - 1, running.Error, running.LastRun),
+                (job?.Stage, job?.At, job?.Attempts, job?.Error, job?.LastRun)
+            );
+            Assert.Equal(running.IsAdmitted && options.LimitPerKey == 1, job!.IsAdmitted);
+            seen.Add("postponed");
+        }
         else
         {
             CheckFailure(running, end);
@@ -205,6 +216,7 @@ internal sealed class JobLife(Random random, HashSet<string> seen)
 
         Assert.Equal((JobStage.Scheduled, 0, 0), (job!.Stage, job.Attempts, job.At % (15 * Minute)));
         Assert.True(job.Due > running.Due);
+        Assert.Equal((RunResult.Completed, moment.Now), (job.LastRun?.Result, job.LastRun?.Ended));
     }
 
     private void CheckFailure(StoredJob running, AttemptEnd end)
@@ -214,12 +226,14 @@ internal sealed class JobLife(Random random, HashSet<string> seen)
         Assert.Equal(moment.IsFull ? 100 : 2000, job.Error.Length);
         Assert.Equal(running.Recurrence is not null, job.IsFailing);
         long delay = job.At - moment.Now;
-        if (running.Attempts > options.MaxRetries && running.Recurrence is null)
+        Assert.Equal(running.Recurrence is null ? null : RunResult.Failed, job.LastRun?.Result);
+        bool isLast = running.Attempts > options.MaxRetries || end == AttemptEnd.Abandoned;
+        if (isLast && running.Recurrence is null)
         {
             Assert.Equal(JobStage.Failed, job.Stage);
             seen.Add("given up");
         }
-        else if (running.Attempts > options.MaxRetries)
+        else if (isLast)
         {
             Assert.Equal((JobStage.Scheduled, 0), (job.Stage, job.Attempts));
             Assert.True(delay > 0);
@@ -248,6 +262,7 @@ internal sealed class JobLife(Random random, HashSet<string> seen)
         if (job is null)
             return;
         Assert.Equal(job.Encode(), StoredJob.Decode(job.Id, job.Encode()).Encode());
+        Assert.Equal(job.Arguments, StoredJob.Decode(job.Id, job.Encode()).Context); // They are enqueued alike.
         Assert.InRange(job.Attempts, 0, options.MaxRetries + 1);
         if (job.Stage != JobStage.Running)
             Assert.Equal((0, JobStop.None, null), (job.Lease, job.Stop, job.Successor));

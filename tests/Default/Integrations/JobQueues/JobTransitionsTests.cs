@@ -13,6 +13,7 @@ public sealed class JobTransitionsTests
         "failed job expired",
         "failed over",
         "given up",
+        "postponed",
         "replaced while running",
         "run given up",
         "shut down",

@@ -16,6 +16,10 @@ public sealed record Run(string Text, JobAttempt Attempt, string Node, Cancellat
 
     public bool IsDisposed { get; set; }
 
+    public string? Tenant { get; } = PaxtorRequestContext.Get("tenant");
+
+    public bool IsOnThreadPool { get; } = Thread.CurrentThread.IsThreadPoolThread;
+
     public void Return() => End.SetResult();
 
     public void Throw(string message) => End.SetException(new InvalidOperationException(message));
@@ -79,9 +83,13 @@ public abstract class QueueCluster : IAsyncLifetime
         return hosts[^1];
     }
 
-    protected async Task<IHost> StartAsync(string node = "a", Action<JobQueueOptions>? configure = null)
+    protected async Task<IHost> StartAsync(
+        string node = "a",
+        Action<JobQueueOptions>? configure = null,
+        Action<IServiceCollection>? add = null
+    )
     {
-        IHost host = Build(node, configure);
+        IHost host = Build(node, configure, add);
         await host.StartAsync();
         return host;
     }

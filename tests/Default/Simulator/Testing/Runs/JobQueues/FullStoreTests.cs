@@ -48,7 +48,7 @@ public sealed class FullStoreTests
         if (statesFillTheRest)
             Assert.Throws<InvalidStoreRequestException>(() => Enumerable.Range(1, 100).ToList().ForEach(Save));
 
-        JobBinder failing = static _ => static (_, _) => throw new InvalidOperationException(new string('x', 2000));
+        JobBinder failing = static _ => static _ => throw new InvalidOperationException(new string('x', 2000));
         JobQueueOptions options = new JobQueueOptions { MaxRetries = 0 }.Resolve("exports", long.MaxValue);
         queue.Loop.Post(_ => new QueueWorkers(queue, options, failing).Start(), 0);
         Assert.True(cluster.Simulation.RunUntil(() => queue.Head.Total.Failed == jobs, TimeSpan.FromMinutes(1)));

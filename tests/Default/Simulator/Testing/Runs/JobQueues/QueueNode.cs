@@ -16,6 +16,7 @@ internal sealed class QueueNode
     private readonly QueueAudit audit;
     private readonly QueueWorkers? workers;
     private readonly int workerCount;
+    private readonly HashSet<string> postponed = [];
 
     public QueueNode(RunState run, RequestLedger requests, QueueAudit audit, SimulatedNode node, int workerCount)
     {
@@ -39,7 +40,14 @@ internal sealed class QueueNode
             RunTimeout = run.Plan.Seed % 4 < 2 ? TimeSpan.FromSeconds(2) : null,
             KeepCompleted = TimeSpan.FromSeconds(2),
         };
-        workers = new QueueWorkers(queue, options, Bind);
+        NodeWorkerLimit? limit = null;
+        if (run.Plan.Seed % 7 == 0)
+        {
+            limit = new NodeWorkerLimit(workerCount);
+            options.Workers *= 2;
+        }
+
+        workers = new QueueWorkers(queue, options, Bind, limit);
         workers.Start();
     }
 
@@ -80,12 +88,12 @@ internal sealed class QueueNode
         run.Counts.Add("graceful stops");
     }
 
-    private Func<JobAttempt, CancellationToken, Task> Bind(byte[] arguments)
+    private Func<RunningAttempt, Task> Bind(byte[] arguments)
     {
         JobPlan plan = requests.PlanOf(arguments);
         if (plan.IsUnreadable)
             throw new PlannedException();
-        return (attempt, token) => HandleAsync(plan, attempt, token);
+        return attempt => HandleAsync(plan, attempt.Info, attempt.Token);
     }
 
     private async Task HandleAsync(JobPlan plan, JobAttempt told, CancellationToken token)
@@ -112,6 +120,8 @@ internal sealed class QueueNode
         Handling.Remove(told.Id);
         if (!plan.IgnoresToken)
             token.ThrowIfCancellationRequested();
+        if (fails && run.Plan.Seed % 5 == 0 && postponed.Add(told.Id))
+            throw new PostponeJobException(2 * Step);
         if (fails)
             throw new PlannedException();
     }

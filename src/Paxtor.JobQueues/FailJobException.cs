@@ -10,5 +10,5 @@ namespace Paxtor.JobQueues;
 /// <param name="message">Why the job has failed.</param>
 /// <param name="innerException">The cause, which is stored and logged too.</param>
 [SuppressMessage("Design", "CA1032", Justification = "An operator needs the reason.")]
-public sealed class DoNotRetryException(string message, Exception? innerException = null)
+public sealed class FailJobException(string message, Exception? innerException = null)
     : Exception(message, innerException);

@@ -1,0 +1,73 @@
+using Paxtor.Coordination;
+using Paxtor.Loop;
+using Paxtor.Node;
+
+namespace Paxtor.JobQueues;
+
+/// <summary>Warns when a node of 8f85121c makes jobs run without their request context. On the loop.</summary>
+/// <remarks>
+/// Such a node neither stores the context of its enqueues nor gives its handlers one, and cannot say so itself. Its
+/// workers are not kept from these jobs, since programs of that release may set a context only for their actors.
+/// </remarks>
+internal sealed class OlderNodes(QueueStore queue)
+{
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(15);
+
+    /// <summary>The sessions of the older workers that the last check has found.</summary>
+    private LeaseId[] reported = [];
+    private bool isChecking;
+    private bool hasReportedUnknownContext;
+
+    /// <summary>From the first job with a context on, keeps looking for older workers, which may join later.</summary>
+    public void OnEnqueue(StoredJob job)
+    {
+        if (isChecking || job.Context is null or [])
+            return;
+        isChecking = true;
+        LoopTasks.Run(queue.Loop, RunAsync());
+    }
+
+    public void OnAttempt(StoredJob job)
+    {
+        OnEnqueue(job);
+        if (job.Context is not null || hasReportedUnknownContext)
+            return;
+        hasReportedUnknownContext = true;
+        QueueLog.UnknownContext(queue.Log, job.Id, queue.Keys.Name);
+    }
+
+    private async ValueTask RunAsync()
+    {
+        LoopAutoResetEvent pause = new(queue.Loop);
+        while (true)
+        {
+            try
+            {
+                await CheckAsync().ConfigureAwait(false);
+            }
+#pragma warning disable CA1031 // It is reported. If it left this method, it would end the node.
+            catch (Exception e)
+#pragma warning restore CA1031
+            {
+                queue.Report(e);
+            }
+
+            await pause.WaitAsync(CheckInterval).ConfigureAwait(false);
+        }
+    }
+
+    private async ValueTask CheckAsync()
+    {
+        (List<KeyValue> workers, _) = await queue
+            .Store.ScanAsync(KeyRange.Prefix(queue.Keys.Workers))
+            .ConfigureAwait(false);
+        LeaseId[] older = [.. workers.Where(QueueKeys.IsOlderWriter).Select(static worker => worker.Lease)];
+        foreach (LeaseId session in older.Except(reported))
+        {
+            string? node = queue.Node.Members?.AllSessions.FirstOrDefault(member => member.Lease == session)?.Name;
+            QueueLog.OlderWorker(queue.Log, node ?? session.ToString(), queue.Keys.Name);
+        }
+
+        reported = older;
+    }
+}

@@ -1,0 +1,130 @@
+using System.Text;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Paxtor.Coordination;
+
+namespace Paxtor.JobQueues.Tests;
+
+/// <summary>The request context travels from the enqueue to each attempt, and its loss is never silent.</summary>
+public sealed class JobContextTests : QueueCluster
+{
+    private const string Unknown = "was enqueued or changed by an older version";
+    private const string OlderWorker = "with an older version of Paxtor";
+
+    [Fact]
+    public async Task EachAttempt_HasTheContextOfItsEnqueue_AndNoOther()
+    {
+        PaxtorRequestContext.Set("tenant", "host");
+        IHost host = await StartAsync(configure: static o => o.Workers = 1);
+        PaxtorRequestContext.Set("tenant", "acme gmbh\n\u00e4");
+        await AddAsync("remote");
+        (await NextAsync("remote")).Throw("Not yet.");
+        await UntilAsync("remote", QueuedJobState.Scheduled);
+
+        PaxtorRequestContext.Set("tenant", "globex");
+        await host.Services.GetRequiredService<IJobQueue<Work>>().EnqueueAsync(new("local"));
+        await Queues.RetryAsync(Name, "remote");
+        PaxtorRequestContext.Clear();
+        await AddAsync("none");
+
+        Dictionary<string, string?> tenants = [];
+        for (int i = 0; i < 3; i++)
+        {
+            Run run = await NextAsync();
+            tenants.Add(run.Text, run.Tenant);
+            run.Return();
+        }
+
+        Assert.Equal(("globex", "acme gmbh\n\u00e4", null), (tenants["local"], tenants["remote"], tenants["none"]));
+        Assert.False(Log.Has("older version"), Log.ToString());
+    }
+
+    [Fact]
+    public async Task RecurringJob_RunsInTheContextOfItsLatestEnqueue()
+    {
+        await StartAsync();
+        EnqueueOptions hourly = new()
+        {
+            Id = "report",
+            Schedule = Schedule.Every(Hour),
+            Replace = true,
+        };
+        foreach (string tenant in (string[])["acme", "globex"])
+        {
+            PaxtorRequestContext.Set("tenant", tenant);
+            await AddAsync("same", hourly);
+            await Cluster.AdvanceAsync(Hour);
+            Run run = await NextAsync();
+            Assert.Equal(tenant, run.Tenant);
+            run.Return();
+            await UntilAsync("report", QueuedJobState.Scheduled);
+        }
+    }
+
+    [Fact]
+    public void OlderNode_KeepsTheContextWhenItRewritesAJob_ButNotWhenItReplacesTheArguments()
+    {
+        PaxtorRequestContext.Set("tenant", "acme");
+        StoredJob job = NewJob.Create([1], new EnqueueOptions(), Noon).Record;
+
+        Assert.Equal("acme", JobContext.Read(Rewrite([1]))?.Values["tenant"]);
+        Assert.Null(Rewrite([2]).Context);
+
+        StoredJob Rewrite(byte[] arguments)
+        {
+            string kept = StoredJobProto.Read(job.Encode()).TraceParent;
+            StoredJobProto older = new()
+            {
+                Stage = (int)JobStage.Ready,
+                Arguments = arguments,
+                TraceParent = kept,
+            };
+            return StoredJob.Decode("id", older.ToArray());
+        }
+    }
+
+    [Fact]
+    public async Task JobsOfAnOlderNode_RunWithOneWarning()
+    {
+        await StartAsync();
+        foreach (string id in (string[])["first", "second"])
+        {
+            byte[] arguments = Encoding.UTF8.GetBytes($$"""{"Text":"{{id}}"}""");
+            StoredJob older = NewJob.Create(arguments, new() { Id = id }, Noon).Record with { Context = null };
+            await NodeQueues
+                .Of(Client)
+                .ChangeAsync(Name, c => c.EnqueueAsync(new(older, false), null, default), default);
+            Assert.Null((await NextAsync(id)).Tenant);
+        }
+
+        await Log.UntilAsync($"The job first of the queue {Name}, and perhaps others, {Unknown}");
+        Assert.Equal(1, Log.CountOf(Unknown));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(8)]
+    public async Task WorkerOfAnOlderNode_IsReportedOnce_EvenIfItJoinsAfterTheEnqueue(int valueBytes)
+    {
+        PaxtorRequestContext.Set("tenant", "acme");
+        await AddAsync("later", schedule: Schedule.In(24 * Hour));
+        PaxtorNode older = await Cluster.StartNodeAsync("older", static o => o.Patient());
+        await older.Locks.AcquireAsync("has a session");
+        await NodeQueues.Of(older).ReadAsync(Name, RegisterAsync, default);
+
+        await Wait.UntilAsync(async () =>
+        {
+            await Cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
+            return Log.Has($"The node older@test runs jobs of the queue {Name} {OlderWorker}");
+        });
+        await Cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
+        Assert.Equal(1, Log.CountOf(OlderWorker));
+
+        ValueTask<TransactionResult> RegisterAsync(QueueStore queue)
+        {
+            LeaseId lease = queue.Node.Sessions.Valid!.Lease;
+            StoreKey key = queue.Keys.Workers.Append(QueueKeys.Number(lease.Value));
+            return queue.Store.CommitAsync(Transaction.Of(Operation.Put(key, new byte[valueBytes], lease)));
+        }
+    }
+}
