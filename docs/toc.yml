@@ -9,7 +9,11 @@
       href: start/concepts.md
     - name: Local development
       href: start/local-development.md
-    - name: From Orleans or Hangfire
+    - name: Choose background work
+      href: start/background-work.md
+    - name: From Hangfire or Quartz
+      href: start/hangfire.md
+    - name: From Orleans
       href: start/orleans-hangfire.md
     - name: From DistributedLock
       href: start/distributedlock.md
@@ -26,6 +30,16 @@
       href: guides/leader-election.md
     - name: Job queues
       href: guides/queues.md
+    - name: Recurring jobs
+      href: guides/queue-schedules.md
+    - name: Tenants and job filters
+      href: guides/queue-filters.md
+    - name: Retry later or never
+      href: guides/queue-retries.md
+    - name: Queue workers
+      href: guides/queue-workers.md
+    - name: Queue recipes
+      href: guides/queue-recipes.md
     - name: Operate job queues
       href: guides/queue-operations.md
     - name: EF Core outbox

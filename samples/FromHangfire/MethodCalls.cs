@@ -1,0 +1,84 @@
+using System.Linq.Expressions;
+using System.Reflection;
+using System.Text.Json;
+using Microsoft.Extensions.DependencyInjection;
+using Paxtor.JobQueues;
+
+namespace FromHangfire;
+
+/// <summary>A call of a public method as a job. Copy this file to keep calls that were written for Hangfire.</summary>
+/// <remarks>
+/// It needs reflection, so it does not work with trimming. As with Hangfire, whoever can write to the queue can make
+/// the workers call any public method.
+/// </remarks>
+/// <param name="Type">The service that has the method, or the class of a static method.</param>
+/// <param name="Method">The method's name and parameter types.</param>
+/// <param name="Arguments">The arguments as JSON. A <see cref="CancellationToken"/> is null.</param>
+public sealed record MethodCall(string Type, string Method, JsonElement[] Arguments)
+{
+    /// <summary>Stores a call on a service, which each attempt gets from its own scope.</summary>
+    public static MethodCall Of<TService>(Expression<Action<TService>> call) => Read(call);
+
+    /// <summary>Stores a call on a variable or field, of which only the declared type counts, or a static call.</summary>
+    public static MethodCall Of(Expression<Action> call) => Read(call);
+
+    /// <summary>Stores any lambda whose body is a call, such as an <c>Expression&lt;Func&lt;Task&gt;&gt;</c>.</summary>
+    public static MethodCall Read(LambdaExpression lambda)
+    {
+        if (lambda.Body is not MethodCallExpression { Method: { IsPublic: true, IsGenericMethod: false } } call)
+            throw new ArgumentException($"'{lambda}' must be one call of a public method that is not generic.");
+        Type type = call.Object?.Type ?? call.Method.DeclaringType!;
+        JsonElement[] arguments = [.. call.Arguments.Zip(call.Method.GetParameters(), Serialize)];
+        return new MethodCall($"{type.FullName}, {type.Assembly.GetName().Name}", SignatureOf(call.Method), arguments);
+    }
+
+    internal static string SignatureOf(MethodInfo method) =>
+        $"{method.Name}({string.Join(", ", method.GetParameters().Select(parameter => parameter.ParameterType))})";
+
+    private static JsonElement Serialize(Expression argument, ParameterInfo parameter)
+    {
+        if (parameter.ParameterType == typeof(CancellationToken))
+            return JsonSerializer.SerializeToElement<object?>(null);
+        Expression<Func<object?>> read = Expression.Lambda<Func<object?>>(Expression.Convert(argument, typeof(object)));
+        JsonElement json = JsonSerializer.SerializeToElement(
+            read.Compile(preferInterpretation: true)(),
+            parameter.ParameterType
+        );
+
+        // This throws now, rather than in each attempt, for a type that cannot be read back, such as an interface.
+        _ = json.Deserialize(parameter.ParameterType);
+        return json;
+    }
+}
+
+/// <summary>Calls the method that a job names.</summary>
+public sealed class MethodCallRunner(IServiceProvider services) : IJobHandler<MethodCall>
+{
+    /// <summary>A missing method is retried, since during a rolling update the next instance may have it.</summary>
+    public async Task RunAsync(MethodCall job, JobAttempt attempt, CancellationToken cancellationToken)
+    {
+        Type type = Type.GetType(job.Type, throwOnError: true)!;
+        MethodInfo method = type.GetInterfaces()
+            .Prepend(type)
+            .SelectMany(owner => owner.GetMethods())
+            .FirstOrDefault(candidate => MethodCall.SignatureOf(candidate) == job.Method)
+            ?? throw new MissingMethodException(type.FullName, job.Method);
+        object?[] arguments = [.. method.GetParameters().Select(Read)];
+        object? target = method.IsStatic ? null : ActivatorUtilities.GetServiceOrCreateInstance(services, type);
+
+        // A wrapped exception would hide a PostponeJobException or FailJobException.
+        object? result = method.Invoke(target, BindingFlags.DoNotWrapExceptions, null, arguments, null);
+        await AsTask(result);
+
+        object? Read(ParameterInfo parameter) =>
+            parameter.ParameterType == typeof(CancellationToken)
+                ? cancellationToken
+                : job.Arguments[parameter.Position].Deserialize(parameter.ParameterType);
+    }
+
+    /// <summary>Both kinds of <see cref="ValueTask"/> have a method that returns a task.</summary>
+    private static Task AsTask(object? result) =>
+        result as Task
+        ?? result?.GetType().GetMethod(nameof(ValueTask.AsTask), [])?.Invoke(result, null) as Task
+        ?? Task.CompletedTask;
+}
