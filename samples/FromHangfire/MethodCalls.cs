@@ -1,5 +1,6 @@
 using System.Linq.Expressions;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Paxtor.JobQueues;
@@ -16,6 +17,9 @@ namespace FromHangfire;
 /// <param name="Arguments">The arguments as JSON. A <see cref="CancellationToken"/> is null.</param>
 public sealed record MethodCall(string Type, string Method, JsonElement[] Arguments)
 {
+    /// <summary>Like Newtonsoft.Json, it keeps public fields and tuples.</summary>
+    internal static JsonSerializerOptions Json { get; } = new() { IncludeFields = true };
+
     /// <summary>Stores a call on a service, which each attempt gets from its own scope.</summary>
     public static MethodCall Of<TService>(Expression<Action<TService>> call) => Read(call);
 
@@ -27,6 +31,10 @@ public sealed record MethodCall(string Type, string Method, JsonElement[] Argume
     {
         if (lambda.Body is not MethodCallExpression { Method: { IsPublic: true, IsGenericMethod: false } } call)
             throw new ArgumentException($"'{lambda}' must be one call of a public method that is not generic.");
+        if (lambda.Parameters.Count > 0 && call.Object != lambda.Parameters[0])
+            throw new ArgumentException($"'{lambda}' must call a method of its parameter directly.");
+        if (call.Type == typeof(void) && call.Method.IsDefined(typeof(AsyncStateMachineAttribute)))
+            throw new ArgumentException($"{call.Method.Name} is async void, so it cannot be awaited. Return a Task.");
         Type type = call.Object?.Type ?? call.Method.DeclaringType!;
         JsonElement[] arguments = [.. call.Arguments.Zip(call.Method.GetParameters(), Serialize)];
         return new MethodCall($"{type.FullName}, {type.Assembly.GetName().Name}", SignatureOf(call.Method), arguments);
@@ -40,13 +48,15 @@ public sealed record MethodCall(string Type, string Method, JsonElement[] Argume
         if (parameter.ParameterType == typeof(CancellationToken))
             return JsonSerializer.SerializeToElement<object?>(null);
         Expression<Func<object?>> read = Expression.Lambda<Func<object?>>(Expression.Convert(argument, typeof(object)));
-        JsonElement json = JsonSerializer.SerializeToElement(
-            read.Compile(preferInterpretation: true)(),
-            parameter.ParameterType
-        );
+        object? value = read.Compile(preferInterpretation: true)();
+        JsonElement json = JsonSerializer.SerializeToElement(value, Json);
 
-        // This throws now, rather than in each attempt, for a type that cannot be read back, such as an interface.
-        _ = json.Deserialize(parameter.ParameterType);
+        // Refuse now what an attempt would get only in part, such as a derived class or a private setter.
+        object? copy = json.Deserialize(parameter.ParameterType, Json);
+        if (!JsonElement.DeepEquals(json, JsonSerializer.SerializeToElement(copy, Json)))
+            throw new ArgumentException(
+                $"The argument '{parameter.Name}' would lose data as JSON. Pass an id instead."
+            );
         return json;
     }
 }
@@ -73,7 +83,7 @@ public sealed class MethodCallRunner(IServiceProvider services) : IJobHandler<Me
         object? Read(ParameterInfo parameter) =>
             parameter.ParameterType == typeof(CancellationToken)
                 ? cancellationToken
-                : job.Arguments[parameter.Position].Deserialize(parameter.ParameterType);
+                : job.Arguments[parameter.Position].Deserialize(parameter.ParameterType, MethodCall.Json);
     }
 
     /// <summary>Both kinds of <see cref="ValueTask"/> have a method that returns a task.</summary>

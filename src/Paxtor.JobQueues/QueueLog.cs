@@ -115,7 +115,7 @@ internal static partial class QueueLog
         Level = LogLevel.Warning,
         Message = "The job {Job} of the queue {Queue}, and perhaps others, was enqueued or changed by an older version "
             + "of Paxtor, and runs with an empty PaxtorRequestContext. If its handler needs a tenant or user from "
-            + "there, upgrade all instances that enqueue."
+            + "there, upgrade all instances, and enqueue recurring jobs again with Replace."
     )]
     public static partial void UnknownContext(ILogger log, string job, string queue);
 
@@ -142,7 +142,13 @@ internal static partial class QueueLog
         Message = "The queue {Queue} calls {Handler} directly, and skips what is registered as IJobHandler<{JobType}>, "
             + "such as a decorator. To run that instead, pass the interface to AddJobQueue as the handler."
     )]
-    public static partial void DecoratorSkipped(ILogger log, string queue, string handler, string jobType);
+    public static partial void DecoratorSkipped(
+        ILogger log,
+        Exception? error,
+        string queue,
+        string handler,
+        string jobType
+    );
 
     [LoggerMessage(
         EventId = 716,

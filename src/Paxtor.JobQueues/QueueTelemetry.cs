@@ -108,7 +108,7 @@ internal static class QueueTelemetry
 
     public static Activity? StartAttempt(string queue, StoredJob job)
     {
-        if (job.Attempts == 1)
+        if (job.Attempts == 1 && !job.WasPostponed)
             Delay.Record(Math.Max(0, job.At - Math.Max(job.Due, job.Enqueued)) / 1000.0, TagOf(queue));
         if (!Spans.HasListeners)
             return null;

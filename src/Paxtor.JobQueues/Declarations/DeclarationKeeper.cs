@@ -41,6 +41,8 @@ internal sealed class DeclarationKeeper(
     /// <summary>By the revision of a record that no node declares, the timestamp at which that was first seen.</summary>
     private Dictionary<long, long> abandonedSince = [];
     private Session? published;
+
+    /// <summary>The records up to this revision are older than this node's declarations.</summary>
     private long? startRevision;
     private bool isStopped;
 
@@ -81,7 +83,7 @@ internal sealed class DeclarationKeeper(
     /// <summary>Makes the changes that are due, and returns false if one of them must be repeated.</summary>
     private async ValueTask<bool> CheckAsync()
     {
-        await PublishAsync().ConfigureAwait(false);
+        await FollowSessionAsync().ConfigureAwait(false);
 
         // Before the declarers: a node publishes before it writes a record, so one that is missing later has left.
         KeyRange range = KeyRange.Prefix(queue.Keys.Declarations);
@@ -175,18 +177,28 @@ internal sealed class DeclarationKeeper(
         return result.Error is null;
     }
 
-    private async ValueTask PublishAsync()
+    private async ValueTask FollowSessionAsync()
     {
         Session session = queue.Node.Sessions.Valid ?? throw new NoQuorumException("The node has no session.");
-        if (published == session || declared.Count == 0)
+        if (published == session)
             return;
+
+        // An outage that has ended this node's session may have ended the others', which then only seem to have left.
+        if (published is not null)
+            startRevision = 0;
+        if (declared.Count > 0)
+            await PublishAsync(session).ConfigureAwait(false);
+        published = session;
+    }
+
+    private async ValueTask PublishAsync(Session session)
+    {
         IEnumerable<long> hashes = declared.Values.SelectMany(static job =>
             (long[])[HashOf(job.Id), (long)job.Version]
         );
         StoreKey own = queue.Keys.Declarers.Append(QueueKeys.Number(session.Lease.Value));
         Operation put = Operation.Put(own, hashes.SelectMany(QueueKeys.Number).ToArray(), session.Lease);
         await queue.Store.CommitAsync(Transaction.Of(put)).ConfigureAwait(false);
-        published = session;
     }
 
     private async ValueTask<HashSet<long>> ReadPublishedAsync()

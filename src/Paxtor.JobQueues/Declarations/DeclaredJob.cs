@@ -10,7 +10,7 @@ internal sealed class DeclaredJob
     public DeclaredJob(NewJob job)
     {
         // It belongs to no request, whatever the code that has started the host was doing.
-        record = job.Record with { TraceParent = "", Context = [] };
+        record = job.Record with { TraceParent = "", Context = [], IsDeclared = true };
         Version = VersionOf(record);
     }
 
@@ -24,16 +24,22 @@ internal sealed class DeclaredJob
     public static ulong VersionOf(StoredJob job) =>
         Fnv1a.Hash(job.Arguments, $"\0{job.Id}\0{job.Key}\0{Convert.ToBase64String(job.Recurrence?.Encode() ?? [])}");
 
-    /// <summary>The transition that removes a job, unless the application has put another in its place.</summary>
-    public static StoredJob? Remove(StoredJob? job, ulong version) =>
-        job is not null && VersionOf(job.Successor ?? job) == version ? JobTransitions.Delete(job) : job;
+    /// <summary>The transition that removes a job, unless the application has enqueued it since.</summary>
+    public static StoredJob? Remove(StoredJob? job, ulong version)
+    {
+        StoredJob? latest = job?.Successor ?? job;
+        // An older node drops the flag together with the mark of an empty context.
+        bool isDeclared = latest is { IsDeclared: true } or { Context: null };
+        return isDeclared && VersionOf(latest!) == version ? JobTransitions.Delete(job) : job;
+    }
 
     /// <summary>The transition that makes a job as it is declared. An unchanged schedule keeps its next run.</summary>
     public StoredJob Apply(StoredJob? old, Moment moment)
     {
-        bool continues = old is { Stage: not JobStage.Failed, Stop: not JobStop.Delete, Context: not null };
-        if (continues && VersionOf(old!.Successor ?? old) == Version)
-            return old;
+        StoredJob? latest = old?.Successor ?? old;
+        bool continues = latest is { IsDeclared: true, Stage: not JobStage.Failed, Stop: not JobStop.Delete };
+        if (continues && VersionOf(latest!) == Version)
+            return old!;
         DateTimeOffset? due = Schedule.Next(StoredTime.Read(moment.Now));
         StoredJob job = record with { Enqueued = moment.Now, Due = due is null ? record.Due : StoredTime.Write(due) };
         return JobTransitions.Enqueue(old, job, replaces: true, moment);

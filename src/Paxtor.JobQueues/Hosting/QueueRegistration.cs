@@ -89,7 +89,7 @@ internal sealed class QueueRegistration(string name, Type jobType, string cluste
         ArgumentReader<TJob> reader = new(queue.Queues.Node, name, queue.Queues.Log);
         ScopedHandler<TJob> handler = new(
             services.GetRequiredService<IServiceScopeFactory>(),
-            Handler!.ChooseService(services, queue),
+            Handler!.CreateResolver<TJob>(services, queue),
             queue.Options.UseDedicatedThreads,
             onDisposed
         );

@@ -4,12 +4,12 @@ namespace Paxtor.JobQueues;
 
 /// <summary>Runs each attempt of a queue in a service scope: first its filters, and then its handler.</summary>
 /// <param name="scopes">The application's services.</param>
-/// <param name="service">The type under which the handler is resolved.</param>
+/// <param name="resolver">Builds the handler.</param>
 /// <param name="usesDedicatedThreads">See <see cref="JobQueueOptions.UseDedicatedThreads"/>.</param>
 /// <param name="onDisposed">Called if the services have been disposed.</param>
 internal sealed class ScopedHandler<TJob>(
     IServiceScopeFactory scopes,
-    Type service,
+    HandlerResolver<TJob> resolver,
     bool usesDedicatedThreads,
     Action onDisposed
 )
@@ -57,8 +57,7 @@ internal sealed class ScopedHandler<TJob>(
             // A filter may have taken long, and the handler must not start beside its successor.
             if (attempt.IsCutShort)
                 return Task.CompletedTask;
-            IJobHandler<TJob> handler = (IJobHandler<TJob>)services.GetRequiredService(service);
-            return handler.RunAsync(job, attempt.Info, attempt.Token);
+            return resolver.Resolve(services).RunAsync(job, attempt.Info, attempt.Token);
         }
     }
 }

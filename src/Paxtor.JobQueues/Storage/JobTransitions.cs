@@ -53,7 +53,13 @@ internal static class JobTransitions
 
         bool continues = old.Stage != JobStage.Failed && old.Stop != JobStop.Delete;
         if (continues && job.Recurrence is not null && job.Recurrence == old.Recurrence && job.Key == old.Key)
-            return old with { Arguments = job.Arguments, Context = job.Context, Successor = null };
+            return old with
+            {
+                Arguments = job.Arguments,
+                Context = job.Context,
+                IsDeclared = job.IsDeclared,
+                Successor = null,
+            };
         return old.Stage == JobStage.Running ? old with { Successor = job } : Begin(job, moment);
     }
 
@@ -113,7 +119,7 @@ internal static class JobTransitions
         if (end == AttemptEnd.Postponed)
         {
             long later = moment.Now + (long)Math.Ceiling(delay.TotalMilliseconds);
-            return WaitUntil(later, job with { Attempts = job.Attempts - 1 }, options);
+            return WaitUntil(later, job with { Attempts = job.Attempts - 1, WasPostponed = true }, options);
         }
 
         AttemptOutcome outcome = OutcomeOf(end);
@@ -199,7 +205,7 @@ internal static class JobTransitions
     /// <summary>Several missed due times result in one run, for the latest.</summary>
     private static long LatestDue(StoredJob job, Moment moment)
     {
-        if (job.Recurrence is null || job.Attempts > 0 || job.NextDue != 0)
+        if (job.Recurrence is null || job.Attempts > 0 || job.WasPostponed || job.NextDue != 0)
             return job.Due;
         return StoredTime.Write(job.Recurrence.Latest(StoredTime.Read(job.Due), StoredTime.Read(moment.Now)));
     }
@@ -260,7 +266,7 @@ internal static class JobTransitions
     private static StoredJob? Complete(StoredJob job, JobQueueOptions options, Moment moment)
     {
         if (job.Recurrence is not null)
-            return Recur(job, job.Recurrence, moment);
+            return Recur(job.WasPostponed ? SkipMissed(job, moment) : job, job.Recurrence, moment);
         if (!job.HasOwnId || options.KeepCompleted == TimeSpan.Zero)
             return null;
         long expiry = moment.Now + (long)options.KeepCompleted.TotalMilliseconds;
@@ -271,8 +277,14 @@ internal static class JobTransitions
     {
         if (job.Recurrence is null)
             return Fail(job, moment);
-        return Recur(job with { NextDue = NextRegularDue(job, moment) ?? 0 }, job.Recurrence, moment);
+        return Recur(SkipMissed(job, moment), job.Recurrence, moment);
     }
+
+    private static StoredJob SkipMissed(StoredJob job, Moment moment) =>
+        job with
+        {
+            NextDue = NextRegularDue(job, moment) ?? 0,
+        };
 
     private static StoredJob Fail(StoredJob job, Moment moment) =>
         job with
@@ -281,6 +293,7 @@ internal static class JobTransitions
             At = moment.Now,
             IsAdmitted = false,
             WasLost = false,
+            WasPostponed = false,
         };
 
     private static StoredJob Recur(StoredJob job, Schedule schedule, Moment moment)
@@ -296,6 +309,7 @@ internal static class JobTransitions
             NextDue = 0,
             At = due,
             Attempts = 0,
+            WasPostponed = false,
             IsAdmitted = false,
         };
     }

@@ -48,6 +48,9 @@ internal sealed record StoredJob
     /// <summary>Whether the application chose the id, which then stays taken for a while after completion.</summary>
     public bool HasOwnId { get; init; }
 
+    /// <summary>Whether a declaration has written it last, rather than an enqueue. An older node drops it.</summary>
+    public bool IsDeclared { get; init; }
+
     /// <summary>The W3C id of the span that enqueued it.</summary>
     public string TraceParent { get; init; } = "";
 
@@ -83,6 +86,9 @@ internal sealed record StoredJob
 
     /// <summary>Whether the last attempt ended with its node's session.</summary>
     public bool WasLost { get; init; }
+
+    /// <summary>Whether the current run has had an attempt that was postponed, and so does not count.</summary>
+    public bool WasPostponed { get; init; }
 
     public string Error { get; init; } = "";
 
@@ -126,6 +132,7 @@ internal sealed record StoredJob
             Key = read.Key,
             Recurrence = read.Recurrence.IsEmpty ? null : Schedule.Decode(read.Recurrence),
             HasOwnId = read.HasOwnId,
+            IsDeclared = read.IsDeclared,
             TraceParent = traceParent,
             Context = context,
             Enqueued = StoredTime.Check(read.Enqueued),
@@ -137,6 +144,7 @@ internal sealed record StoredJob
             IsAdmitted = read.IsAdmitted,
             Attempts = read.Attempts,
             WasLost = read.WasLost,
+            WasPostponed = read.WasPostponed,
             Error = read.Error,
             Lease = read.Lease,
             Worker = read.Worker,
@@ -155,6 +163,7 @@ internal sealed record StoredJob
             Key = Key,
             Recurrence = Recurrence?.Encode(),
             HasOwnId = HasOwnId,
+            IsDeclared = IsDeclared,
             TraceParent = JobContext.Encode(this),
             HasEmptyContext = Context is [],
             Enqueued = Enqueued,
@@ -166,6 +175,7 @@ internal sealed record StoredJob
             IsAdmitted = IsAdmitted,
             Attempts = Attempts,
             WasLost = WasLost,
+            WasPostponed = WasPostponed,
             Error = Error,
             Lease = Lease,
             Worker = Worker,

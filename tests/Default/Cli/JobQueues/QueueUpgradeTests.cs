@@ -67,6 +67,47 @@ public sealed class QueueUpgradeTests : IAsyncDisposable
         await RunAsync(built, engine.Address, engine.ClientOptions("operator"), static (_, _) => Task.CompletedTask);
     }
 
+    [Fact]
+    public async Task RequestContext_SurvivesOldWorkers_AndEachSideThatLacksItIsReported()
+    {
+        string built = await OldRelease.BuildAsync(Tree.Releases()[^1]);
+        await using AnyEngine engine = await AnyEngine.StartAsync(EngineKind.Postgres);
+        QueueInstance old = new(CopyOldWorker(built), "old", engine.Address, OnAttempt);
+        started.Add(old);
+        Assert.True(await old.EnqueueAsync("by-old", key: null, delay: 3_600_000, failures: 0));
+        TestLog log = new();
+        await using PaxtorNode node = await PaxtorNode.StartAsync(engine.ClientOptions("new"), log);
+        IJobQueues queues = node.GetJobQueues();
+        await Wait.ForAsync(() => queues.GetAsync("work"), static queue => queue!.Nodes == 1);
+
+        PaxtorRequestContext.Set("tenant", "acme");
+        await node.GetJobQueue<int>("work").EnqueueAsync(int.MaxValue, new() { Id = "by-new" });
+        PaxtorRequestContext.Clear();
+        await log.UntilAsync("The node old@127.0.0.1 runs jobs of the queue work with an older version");
+        await Wait.UntilAsync(() => attempts.Count >= 2);
+        await old.StopAsync();
+
+        ConcurrentDictionary<string, string?> tenants = [];
+        JobBinder binder = _ =>
+            attempt =>
+            {
+                tenants[attempt.Info.Id] = PaxtorRequestContext.Get("tenant");
+                return Task.CompletedTask;
+            };
+        await NodeQueues.Of(node).ChangeAsync("work", StartWorkers, default);
+        await queues.RetryAsync("work", "by-old");
+        await queues.RetryAsync("work", "by-new");
+        await Wait.UntilAsync(() => tenants.Count == 2);
+        Assert.Equal(("acme", null), (tenants["by-new"], tenants["by-old"]));
+        await log.UntilAsync("The job by-old of the queue work, and perhaps others, was enqueued or changed by");
+
+        ValueTask<bool> StartWorkers(QueueClient client)
+        {
+            new QueueWorkers(client.Queue, new JobQueueOptions(), binder).Start();
+            return ValueTask.FromResult(true);
+        }
+    }
+
     private static string? KeyOf(string sender) => sender.StartsWith("free", StringComparison.Ordinal) ? null : sender;
 
     private static string IdOf(string sender, int number) => $"{sender}/{number:D6}";
@@ -223,7 +264,7 @@ public sealed class QueueUpgradeTests : IAsyncDisposable
         int shared = attempts.GroupBy(static a => a.Id).Count(static job => job.DistinctBy(IsOld).Count() == 2);
         Assert.True(shared > 0, "No job was retried by the other version.");
         TestContext.Current.TestOutputHelper!.WriteLine(
-            $"{acknowledged.Count} jobs, {attempts.Count} attempts, {attempts.Count(IsOld)} of them by old instances;"
+            $"{acknowledged.Count} jobs, {attempts.Count} attempts, {attempts.Count(IsOld)} of them by-old instances;"
                 + $" both versions attempted {shared} jobs."
         );
 

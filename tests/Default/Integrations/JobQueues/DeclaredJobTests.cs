@@ -1,6 +1,7 @@
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Paxtor.Coordination;
 
 namespace Paxtor.JobQueues.Tests;
 
@@ -97,9 +98,27 @@ public sealed class DeclaredJobTests : QueueCluster
     }
 
     [Fact]
+    public async Task AfterAnOutage_TheFirstInstanceBack_WaitsForTheOthers()
+    {
+        await StartWithAsync(("old", Daily));
+        await StartWithAsync();
+        DateTimeOffset? due = (await JobAsync("old")).NextAttemptAt;
+        Cluster.CutOff("node2");
+        Cluster.CutOff("node1");
+        await Wait.ForAsync(InfoAsync, static queue => queue.Nodes == 0);
+        Cluster.Kill("node1");
+        Cluster.Heal();
+        await Wait.ForAsync(InfoAsync, static queue => queue.Nodes == 1);
+        await Cluster.AdvanceAsync(TimeSpan.FromSeconds(20));
+
+        await StartWithAsync(("old", Daily));
+        Assert.Equal(due, (await JobAsync("old")).NextAttemptAt);
+    }
+
+    [Fact]
     public async Task OnlyWorkersOfTheSameApplication_RemoveAJob_AndOnlyADeclaredOne()
     {
-        IHost owner = await StartWithAsync(("declared", Daily), ("taken over", Daily));
+        IHost owner = await StartWithAsync(("declared", Daily), ("taken over", Daily), ("same", Daily));
         await AddAsync("enqueued", schedule: Daily);
         await AddAsync(
             "other",
@@ -107,6 +126,15 @@ public sealed class DeclaredJobTests : QueueCluster
             {
                 Id = "taken over",
                 Schedule = Weekly,
+                Replace = true,
+            }
+        );
+        await AddAsync(
+            "same",
+            new EnqueueOptions
+            {
+                Id = "same",
+                Schedule = Daily,
                 Replace = true,
             }
         );
@@ -121,7 +149,7 @@ public sealed class DeclaredJobTests : QueueCluster
         Assert.NotNull(await JobAsync("declared"));
 
         await StartAsync("worker");
-        await UntilDeclaredAsync(("enqueued", Daily), ("other", Daily), ("taken over", Weekly));
+        await UntilDeclaredAsync(("enqueued", Daily), ("other", Daily), ("same", Daily), ("taken over", Weekly));
     }
 
     [Fact]
@@ -138,6 +166,20 @@ public sealed class DeclaredJobTests : QueueCluster
         await Cluster.AdvanceAsync(Hour);
         Assert.Null(await JobAsync("a"));
         await StartWithAsync(("a", Daily));
+        Assert.NotNull(await JobAsync("a"));
+    }
+
+    [Fact]
+    public async Task ChangeFromAnOutdatedReading_IsRefused_TogetherWithItsJob()
+    {
+        await StartWithAsync(("a", Daily));
+        StoreKey record = new QueueKeys(Name).Declarations.Append("a");
+        GuardedWrite late = new(Operation.Delete(record), Revision: 1);
+
+        ChangeResult result = await NodeQueues
+            .Of(Client)
+            .ChangeAsync(Name, client => client.ChangeAsync("a", static (_, _) => null, late, default), default);
+        Assert.IsType<OperationCanceledException>(result.Error);
         Assert.NotNull(await JobAsync("a"));
     }
 

@@ -145,6 +145,33 @@ public sealed class JobFilterTests : QueueCluster
     }
 
     [Fact]
+    public async Task ReplacedRegistration_DoesNotReplaceTheHandler_AndIsReported()
+    {
+        await StartAsync(add: services =>
+            services.Replace(ServiceDescriptor.Scoped<IJobHandler<Work>>(_ => new Decorator(null!, steps)))
+        );
+        await AddAsync("a");
+
+        await NextAsync("a");
+        await Log.UntilAsync(Skipped);
+    }
+
+    [Fact]
+    public async Task HandlerThatTakesTheInterface_GetsOnlyWhatTheApplicationRegisters()
+    {
+        await StartAsync(add: services =>
+        {
+            services.AddJobQueue<int, FanOut>($"{Name}.numbers");
+            services.AddSingleton(steps).AddScoped<IJobHandler<int>, Part>();
+        });
+        await Client.GetJobQueue<int>($"{Name}.numbers").EnqueueAsync(7);
+
+        await Wait.UntilAsync(() => !steps.IsEmpty);
+        Assert.Equal(["1 part"], steps);
+        Assert.False(Log.Has("skips what is registered"));
+    }
+
+    [Fact]
     public async Task InterfaceAsTheHandler_RunsWhatIsRegistered()
     {
         await StartAsync(
@@ -238,6 +265,20 @@ public sealed class JobFilterTests : QueueCluster
             steps.Enqueue("decorator");
             return inner.RunAsync(job, attempt, cancellationToken);
         }
+    }
+
+    private sealed class FanOut(IEnumerable<IJobHandler<int>> parts, ConcurrentQueue<string> steps) : IJobHandler<int>
+    {
+        public Task RunAsync(int job, JobAttempt attempt, CancellationToken cancellationToken)
+        {
+            steps.Enqueue($"{parts.Count()} part");
+            return Task.CompletedTask;
+        }
+    }
+
+    private sealed class Part : IJobHandler<int>
+    {
+        public Task RunAsync(int job, JobAttempt attempt, CancellationToken cancellationToken) => Task.CompletedTask;
     }
 
     private sealed class ScopeProvider : ILoggerProvider, ISupportExternalScope

@@ -27,6 +27,24 @@ public sealed class PostponeAndFailTests : QueueCluster
         Assert.False(Log.Has(Name), Log.ToString());
     }
 
+    [Fact]
+    public async Task PostponedRunOfARecurringJob_KeepsItsDueTime_AndSkipsThoseThatPass()
+    {
+        await StartAsync();
+        await AddAsync("hourly", schedule: Schedule.Every(Hour));
+        await Cluster.AdvanceAsync(Hour);
+        Run first = await NextAsync();
+        first.End.SetException(new PostponeJobException(5 * Hour));
+        await UntilAsync("hourly", QueuedJobState.Scheduled);
+        await Cluster.AdvanceAsync(5.5 * Hour);
+
+        Run second = await NextAsync();
+        Assert.Equal(first.Attempt.Due, second.Attempt.Due);
+        second.Return();
+        QueuedJob job = await UntilAsync("hourly", QueuedJobState.Scheduled);
+        Assert.Equal(first.Attempt.Due + (6 * Hour), job.NextAttemptAt);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

@@ -85,5 +85,8 @@ internal sealed class OutboxApp : IJobHandler<Mail>, IAsyncDisposable
 
     public ValueTask DisposeAsync() => ((IAsyncDisposable)Host).DisposeAsync();
 
-    public sealed record Run(string Text, JobAttempt Attempt, ActivityTraceId? Trace);
+    public sealed record Run(string Text, JobAttempt Attempt, ActivityTraceId? Trace)
+    {
+        public string? Tenant { get; } = PaxtorRequestContext.Get("tenant");
+    }
 }

@@ -46,6 +46,25 @@ public abstract class OutboxTests : IAsyncDisposable
         Assert.Empty(await app.DrainAsync());
     }
 
+    [Fact]
+    public async Task Job_RunsInTheContextOfItsEnqueue_NotThatOfTheSave()
+    {
+        OutboxApp app = await StartAsync(relays: true);
+        await using PostOffice db = Open();
+        string?[] tenants = ["acme", null, "globex"];
+        foreach (string? tenant in tenants)
+        {
+            PaxtorRequestContext.Set("tenant", tenant);
+            db.Enqueue(app.Queue, new Mail("a"), OutboxApp.InOrder);
+        }
+
+        PaxtorRequestContext.Set("tenant", "saver");
+        await db.SaveChangesAsync();
+        foreach (string? tenant in tenants)
+            Assert.Equal(tenant, (await app.NextAsync()).Tenant);
+        Assert.False(app.Log.Has("older version"));
+    }
+
     [Theory, Trait("Run", "Full")]
     [InlineData("scoped")]
     [InlineData("pool")]

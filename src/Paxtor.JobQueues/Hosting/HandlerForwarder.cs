@@ -1,0 +1,32 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace Paxtor.JobQueues;
+
+/// <summary>What <c>AddJobQueue</c> registers as <see cref="IJobHandler{TJob}"/>, so that it can be decorated.</summary>
+/// <remarks>A factory that returned the handler itself would make each scope dispose it, even a singleton.</remarks>
+internal abstract class HandlerForwarder
+{
+    /// <summary>A scoped service that tells for which handler the scope has built a forwarder.</summary>
+    [SuppressMessage("Performance", "CA1812", Justification = "The container creates it.")]
+    internal sealed class Trace
+    {
+        public Type? Handler { get; set; }
+    }
+}
+
+/// <inheritdoc/>
+[SuppressMessage("Performance", "CA1812", Justification = "The container creates it.")]
+internal sealed class HandlerForwarder<TJob, THandler> : HandlerForwarder, IJobHandler<TJob>
+    where THandler : class, IJobHandler<TJob>
+{
+    private readonly THandler handler;
+
+    public HandlerForwarder(THandler handler, Trace trace)
+    {
+        this.handler = handler;
+        trace.Handler = typeof(THandler);
+    }
+
+    public Task RunAsync(TJob job, JobAttempt attempt, CancellationToken cancellationToken) =>
+        handler.RunAsync(job, attempt, cancellationToken);
+}
