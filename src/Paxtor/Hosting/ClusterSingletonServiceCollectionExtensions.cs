@@ -179,7 +179,8 @@ public static class ClusterSingletonServiceCollectionExtensions
         key.ThrowIfDefault();
         ClusterSingletonOptions options = new();
         configure?.Invoke(options);
-        options.Validate();
+        SingletonRegistration registration = new(cluster, key, service, options, schedule);
+        OptionErrors.Check($"The singleton {registration}", options.Validate);
         if (
             schedule is null
             && (options.MaxRetries is not null || options.RunTimeout > TimeSpan.Zero || options.RunAtStart)
@@ -190,7 +191,6 @@ public static class ClusterSingletonServiceCollectionExtensions
                     + "AddClusterSingleton, or remove the option.",
                 nameof(configure)
             );
-        SingletonRegistration registration = new(cluster, key, service, options, schedule);
         SingletonRules.CheckKeyIsFree(registration, services);
         bool isFirst = !services.Any(d =>
             !d.IsKeyedService && d.ImplementationInstance is SingletonRegistration other && other.Cluster == cluster

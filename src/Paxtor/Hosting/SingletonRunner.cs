@@ -75,11 +75,7 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
 
         await Node.StartAsync(cancellationToken).ConfigureAwait(false);
         if (registration.State is { } state)
-            StateReader.Check(
-                Node.ProcessRuntime.Serializer,
-                state.GenericTypeArguments[0],
-                registration.Options.StateVersion
-            );
+            CheckState(state.GenericTypeArguments[0]);
         LockService service = Node.LockService!;
         service.Check(registration.Key, null);
         string? application = services.GetService<IHostEnvironment>()?.ApplicationName;
@@ -113,6 +109,19 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
         if (Volatile.Read(ref elector) is { } begun)
             CancelWork(begun, limit.Token);
         await StopAsync(limit.Token).ConfigureAwait(false);
+    }
+
+    private void CheckState(Type type)
+    {
+        try
+        {
+            int version = registration.Options.StateVersion;
+            StateReader.Check(Node.ProcessRuntime.Serializer, type, version, isOfSingleton: true);
+        }
+        catch (ContractException e)
+        {
+            throw new ContractException($"The state of the singleton {registration}: {e.Message}", e);
+        }
     }
 
     /// <summary>On the loop.</summary>

@@ -14,7 +14,8 @@ public static class SupervisorServiceCollectionExtensions
     /// <summary>Adds a supervisor that runs on this node, under a local name, for the lifetime of the host.</summary>
     /// <remarks>
     /// Supervisors start in registration order, and stop with their children in reverse order before the node does. If
-    /// one fails to start, so does the host. If one exceeds its restart limit, the host stops.
+    /// one fails to start, so does the host. If one exceeds its restart limit, the host stops. They do not start on
+    /// a node whose <see cref="PaxtorOptions.TakesWork"/> is false.
     /// </remarks>
     /// <param name="services">The service collection.</param>
     /// <param name="name">The local name of the supervisor.</param>
@@ -30,7 +31,7 @@ public static class SupervisorServiceCollectionExtensions
         ArgumentNullException.ThrowIfNull(services);
         ArgumentException.ThrowIfNullOrEmpty(name);
         ArgumentNullException.ThrowIfNull(spec);
-        spec.Validate();
+        OptionErrors.Check($"The supervisor '{name}'", spec.Validate);
         return Add(services, name, () => ProcessSpec.For<Supervisor>(spec), cluster);
     }
 

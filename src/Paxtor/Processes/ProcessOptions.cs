@@ -98,7 +98,7 @@ public sealed class ProcessOptions
         if (!classes.TryGetValue(type, out DeclaredClass? declared))
             classes.Add(type, declared = new DeclaredClass(type));
         configure?.Invoke(declared.Names);
-        declared.Names.Validate();
+        OptionErrors.Check($"The actor class {type.Name}", declared.Names.Validate);
         return this;
     }
 

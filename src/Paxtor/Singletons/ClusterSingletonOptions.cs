@@ -21,6 +21,11 @@ namespace Paxtor;
 /// </example>
 public sealed class ClusterSingletonOptions
 {
+    private static readonly TimeSpan UsualMaxBackOff = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan LongestBackOff = TimeSpan.FromDays(1);
+
+    private TimeSpan? maxBackOff;
+
     /// <summary>
     /// What happens to a service that keeps running after leadership is lost. Unless it is set, the node's
     /// <see cref="PaxtorOptions.OnLost"/> applies, and it reads as <see cref="OnLost.FailFast"/>.
@@ -42,7 +47,7 @@ public sealed class ClusterSingletonOptions
     /// <summary>What happens when the service returns. The default is <see cref="SingletonCompletion.Rest"/>.</summary>
     public SingletonCompletion WhenCompleted { get; set; } = SingletonCompletion.Rest;
 
-    /// <summary>The initial backoff after the service fails, which must be positive. The default is 1 s.</summary>
+    /// <summary>The initial backoff after a failure: positive, and at most one day. The default is 1 s.</summary>
     /// <remarks>
     /// It doubles with each consecutive failure, up to <see cref="MaxBackOff"/>, and jitter shortens it by up to 25%.
     /// For a scheduled job, it applies to all nodes, survives restarts, and delays no due time. It resets after a
@@ -51,9 +56,16 @@ public sealed class ClusterSingletonOptions
     /// </remarks>
     public TimeSpan BackOff { get; set; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The maximum backoff, from <see cref="BackOff"/> to one day. The default is 30 s.</summary>
+    /// <summary>
+    /// The maximum backoff, from <see cref="BackOff"/> to one day. The default is 30 s, or <see cref="BackOff"/> if
+    /// that is longer.
+    /// </summary>
     /// <remarks>Without a schedule, the backoff resets after twice this time without a failure.</remarks>
-    public TimeSpan MaxBackOff { get; set; } = TimeSpan.FromSeconds(30);
+    public TimeSpan MaxBackOff
+    {
+        get => maxBackOff ?? (BackOff > UsualMaxBackOff ? BackOff : UsualMaxBackOff);
+        set => maxBackOff = value;
+    }
 
     /// <summary>
     /// What a scheduled job does about a due time that it missed by over a minute, because no node was running or the
@@ -133,12 +145,13 @@ public sealed class ClusterSingletonOptions
                 $"{nameof(ClusterSingletonOptions)}.{nameof(RunTimeout)} is {RunTimeout}; it must be greater than "
                     + "zero, or null for no limit."
             );
-        if (BackOff <= TimeSpan.Zero)
+        if (BackOff <= TimeSpan.Zero || BackOff > LongestBackOff)
             throw new ArgumentOutOfRangeException(
                 null,
-                $"{nameof(ClusterSingletonOptions)}.{nameof(BackOff)} is {BackOff}; it must be greater than zero."
+                $"{nameof(ClusterSingletonOptions)}.{nameof(BackOff)} is {BackOff}; it must be greater than zero, "
+                    + "and at most one day."
             );
-        if (MaxBackOff < BackOff || MaxBackOff > TimeSpan.FromDays(1))
+        if (MaxBackOff < BackOff || MaxBackOff > LongestBackOff)
             throw new ArgumentOutOfRangeException(
                 null,
                 $"{nameof(ClusterSingletonOptions)}.{nameof(MaxBackOff)} is {MaxBackOff}; it must be between "

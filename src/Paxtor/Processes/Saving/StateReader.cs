@@ -26,16 +26,23 @@ internal abstract class StateReader
 
     /// <summary>Checks that a state type and its older ones can be stored.</summary>
     /// <exception cref="ContractException">They cannot.</exception>
-    public static void Check(IPayloadSerializer serializer, Type type, int version)
+    public static void Check(IPayloadSerializer serializer, Type type, int version, bool isOfSingleton = false)
     {
         serializer.Check(type);
         _ = For(type);
         if (type.GetCustomAttribute<StateFromAttribute>(inherit: false) is not { } from)
             return;
         if (from.LastVersion >= version)
+        {
+            string setting = isOfSingleton
+                ? $"ClusterSingletonOptions.StateVersion to {from.LastVersion + 1}"
+                : $"[Process(\"…\", StateVersion = {from.LastVersion + 1})]";
             throw new ContractException(
-                $"States up to version {from.LastVersion} are read as {from.Type.Name}, but the version of the class is {version}: set [Process(\"…\", StateVersion = {from.LastVersion + 1})]."
+                $"States up to version {from.LastVersion} are read as {from.Type.Name}, but the version of the class "
+                    + $"is {version}: set {setting}."
             );
+        }
+
         if (FindFrom(type, from.Type) is null)
             throw new ContractException(
                 $"{type.Name} has [StateFrom(typeof({from.Type.Name}))], so it requires the method public static "
