@@ -29,7 +29,7 @@ internal sealed partial class NodeRuntime
     public NodeRuntime(NodeSettings settings, ILoggerFactory loggers)
     {
         this.settings = settings;
-        this.loggers = loggers;
+        this.loggers = settings.IsSoleVoterInDevelopment ? new QuietStart(loggers) : loggers;
         Log = loggers.CreateLogger("Paxtor.Node");
         Failure = new(settings.Name, settings.Options.OnFatal, NodeFailure.PatienceOf(settings.Session.Margin), Log);
         Shutdown = new NodeShutdown(this);
@@ -111,7 +111,8 @@ internal sealed partial class NodeRuntime
             : settings.IsVoter ? "client that can become a voter"
             : Engine.IsExternal ? $"client of {Engine.Name}"
             : "client";
-        LogStarted(Log, settings.Name, kind, settings.Cluster);
+        LogLevel level = settings.IsSoleVoterInDevelopment ? LogLevel.Debug : LogLevel.Information;
+        LogStarted(Log, level, settings.Name, kind, settings.Cluster);
     }
 
     /// <summary>Runs code with the store, on its loop.</summary>
@@ -336,10 +337,6 @@ internal sealed partial class NodeRuntime
         (BootTimeProvider.Instance.GetUtcNow().ToUnixTimeMilliseconds() << 10)
         | (uint)RandomNumberGenerator.GetInt32(1 << 10);
 
-    [LoggerMessage(
-        EventId = 201,
-        Level = LogLevel.Information,
-        Message = "The node {Node} is running as a {Kind} in the cluster {Cluster}."
-    )]
-    private static partial void LogStarted(ILogger logger, string node, string kind, string cluster);
+    [LoggerMessage(EventId = 201, Message = "The node {Node} is running as a {Kind} in the cluster {Cluster}.")]
+    private static partial void LogStarted(ILogger logger, LogLevel level, string node, string kind, string cluster);
 }

@@ -61,6 +61,9 @@ internal sealed class NodeSettings
     /// <summary>Whether the node is the whole cluster of a test host.</summary>
     public bool IsSoleVoterOfTest { get; init; }
 
+    /// <summary>Whether the node is the whole cluster of a host in Development.</summary>
+    public bool IsSoleVoterInDevelopment { get; init; }
+
     /// <summary>Whether the program has given the node no logger.</summary>
     public bool HasNoLog { get; set; }
 

@@ -72,6 +72,7 @@ internal static class SettingsValidator
             Declarations = ProcessSetting.ReadDeclarations(options),
             CopiesLocalMessages = options.Processes.CopyLocalMessages,
             IsSoleVoterOfTest = member.IsSingle && options.Host == HostKind.Test,
+            IsSoleVoterInDevelopment = member.IsSingle && options.IsDevelopment == true,
             Warnings = findings.Warnings,
         };
     }
