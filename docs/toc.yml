@@ -58,6 +58,8 @@
       href: guides/supervision.md
     - name: Hosting and shutdown
       href: guides/hosting.md
+    - name: Web instances, workers and tools
+      href: guides/roles.md
     - name: Testing
       href: guides/testing.md
     - name: F#

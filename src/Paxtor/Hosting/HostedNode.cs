@@ -67,10 +67,10 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
 
     public INames Names => Node.Early.Names;
 
-    /// <summary>Whether singletons, jobs and supervisors run.</summary>
+    /// <summary>Whether background services run at all, such as the relay of an outbox.</summary>
     public bool RunsServices => options.Host != HostKind.DocumentTool;
 
-    /// <summary>Whether it also takes its share of the cluster's work.</summary>
+    /// <summary>Whether singletons, jobs and supervisors run too.</summary>
     public bool TakesWork => RunsServices && options.TakesWork;
 
     /// <summary>Signals that the application is ready for work, since all its hosted services have started.</summary>

@@ -26,7 +26,7 @@ internal sealed partial class HostedSupervisor(
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        if (!node.RunsServices)
+        if (!node.TakesWork)
             return;
         // The host limits the time of the start.
         pid = await processes

@@ -77,6 +77,7 @@ internal sealed class SingletonCheck(string cluster, IServiceProvider services, 
             SingletonPhase.Scheduled => $"has no further due time, token {status.Token}",
             SingletonPhase.BackingOff => "failed here; pauses",
             SingletonPhase.LacksServices => "cannot run here: its constructor needs a missing service",
+            SingletonPhase.TakesNoWork => "does not run here: Paxtor:TakesWork is false",
             SingletonPhase.Stopped => "stopped",
             _ => "waits for its turn",
         };

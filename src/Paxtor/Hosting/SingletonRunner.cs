@@ -38,6 +38,8 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
         // The node is made before this object, so that the container disposes it later.
         hosted = services.GetKeyedService<HostedNode>(registration.Cluster)
             ?? throw SingletonRules.NoNode(registration);
+        if (!hosted.TakesWork)
+            phaseWithoutElector = SingletonPhase.TakesNoWork;
         if (registration.Schedule is { } schedule)
             Node.Admin.Jobs.Register(registration.Key, schedule);
     }
@@ -55,14 +57,15 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
     public Task StartingAsync(CancellationToken cancellationToken)
     {
         SingletonRules.CheckNotHosted(registration, services);
-        SingletonRules.CheckServices(registration, services, Node.IsStrict);
+        if (hosted.TakesWork)
+            SingletonRules.CheckServices(registration, services, Node.IsStrict);
         return Task.CompletedTask;
     }
 
     /// <summary>Checks the service, and joins the election once the host has started. Needs no quorum.</summary>
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        if (!hosted.RunsServices)
+        if (!hosted.TakesWork)
             return;
         // Some hosts do not call StartingAsync.
         SingletonRules.CheckNotHosted(registration, services);

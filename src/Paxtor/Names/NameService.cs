@@ -147,6 +147,7 @@ internal sealed class NameService : IClusterNames
         {
             bool mayStayHere =
                 lookup.Spec.Restart == NameRestart.Temporary
+                && !Runtime.Declarations.TakesNoWork
                 && Runtime.Declarations.Find(lookup.Spec.Class) is not null;
             lookup.Arguments = lookup.Spec.Write(Runtime.Serializer, mayStayHere);
         }

@@ -148,6 +148,7 @@ internal sealed class NodeServices
                 Endpoint = endpoint,
                 Classes = ClassId.Of(declarations),
                 Versions = Names!.Versions.Advertise(),
+                TakesNoWork = declarations.TakesNoWork,
             };
         bool onlyReads = options.Access.Role == AccessRole.Viewer;
         if (!onlyReads)

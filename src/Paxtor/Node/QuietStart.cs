@@ -32,7 +32,8 @@ internal sealed class QuietStart(ILoggerFactory inner) : ILoggerFactory
     /// <summary>Does nothing, because the loggers belong to the application.</summary>
     public void Dispose() { }
 
-    private bool TakeStep(string category, int id) => Steps[category].Contains(id) && logged.TryAdd((category, id), true);
+    private bool TakeStep(string category, int id) =>
+        Steps[category].Contains(id) && logged.TryAdd((category, id), true);
 
     private sealed class Logger(QuietStart start, string category, ILogger target) : ILogger
     {

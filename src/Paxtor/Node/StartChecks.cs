@@ -17,6 +17,13 @@ internal static partial class StartChecks
         RuntimeCheck.Begin(logger);
         foreach (string warning in settings.Warnings)
             LogWarning(logger, warning);
+        if (!settings.Options.TakesWork)
+        {
+            // The remaining checks concern work, whose services a tool may well lack.
+            LogTakesNoWork(logger, settings.Name);
+            return;
+        }
+
         CheckServices(settings, services, logger);
         CheckDbContexts(settings, logger);
         bool isDevelopment = settings.Options.IsDevelopment ?? PauseSetting.IsDevelopmentProcess();
@@ -118,6 +125,14 @@ internal static partial class StartChecks
             + "terminate this process. Binding its options with Bind sets that too, unless the section says Fence."
     )]
     private static partial void LogOnLostOverridden(ILogger logger);
+
+    [LoggerMessage(
+        EventId = 237,
+        Level = LogLevel.Information,
+        Message = "The node {Node} takes no work, because Paxtor:TakesWork is false: it leaves jobs, singletons, "
+            + "reminders and virtual actors to other nodes, and starts no registered supervisor."
+    )]
+    private static partial void LogTakesNoWork(ILogger logger, string node);
 
     [LoggerMessage(
         EventId = 376,

@@ -50,6 +50,9 @@ internal sealed record SessionRecord(string Node, long Incarnation)
     /// </summary>
     public string Process { get; init; } = "";
 
+    /// <summary>Whether <see cref="PaxtorOptions.TakesWork"/> is false. Only operators need it.</summary>
+    public bool TakesNoWork { get; init; }
+
     /// <summary>Returns the key of a session.</summary>
     public static StoreKey KeyOf(LeaseId lease) => Prefix.Append(lease.ToString());
 
@@ -64,6 +67,7 @@ internal sealed record SessionRecord(string Node, long Incarnation)
             KeepsOutNames = KeepsOutNames,
             IsLeaving = IsLeaving,
             Process = Process,
+            TakesNoWork = TakesNoWork,
         }.Write(writer);
         foreach (ClassVersion version in Versions)
             version.Write(writer, SessionProto.VersionsField);
@@ -90,6 +94,7 @@ internal sealed record SessionRecord(string Node, long Incarnation)
             KeepsOutNames = read.KeepsOutNames,
             IsLeaving = read.IsLeaving,
             Process = read.Process,
+            TakesNoWork = read.TakesNoWork,
         };
     }
 

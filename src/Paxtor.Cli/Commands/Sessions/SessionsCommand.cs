@@ -9,7 +9,7 @@ namespace Paxtor.Cli.Commands;
 internal static class SessionsCommand
 {
     private const string Description = """
-        Lists the sessions of the nodes, with the locks that they hold or await.
+        Lists the sessions of the nodes, with the locks that they hold or await, and marks those that take no work.
 
         Exit codes: 0 listed; 64 usage error; 69 no quorum; 78 invalid configuration.
 
@@ -59,13 +59,16 @@ internal static class SessionsCommand
                 Session = s.Lease.ToString(),
                 s.Locks,
                 SecondsLeft = left.TryGetValue(s.Lease.Value, out TimeSpan time) ? (long?)time.TotalSeconds : null,
+                TakesNoWork = s.Record?.TakesNoWork == true,
             });
             if (call.Get(json))
                 Output.Json(rows);
             else
                 Output.Table([
-                    ["NODE", "SESSION", "LOCKS", "SECONDS LEFT"],
-                    .. rows.Select(static r => new[] { r.Node ?? "?", r.Session, $"{r.Locks}", $"{r.SecondsLeft}" }),
+                    ["NODE", "SESSION", "LOCKS", "SECONDS LEFT", "NOTE"],
+                    .. rows.Select(static r =>
+                        new[] { r.Node ?? "?", r.Session, $"{r.Locks}", $"{r.SecondsLeft}", Note(r.TakesNoWork) }
+                    ),
                 ]);
             // That of the node's status lags behind.
             string problem = await call
@@ -76,6 +79,8 @@ internal static class SessionsCommand
             return ExitCodes.Ok;
         });
     }
+
+    private static string Note(bool takesNoWork) => takesNoWork ? "takes no work" : "";
 
     private static Command CreateEnd()
     {

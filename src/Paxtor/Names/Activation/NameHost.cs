@@ -209,6 +209,9 @@ internal sealed class NameHost(NameService service, NameClaims claims)
 
     private bool Refuses(StartNameRequest request, string? from)
     {
+        // It lists no classes, but the caller may still see those of an earlier node with the same name.
+        if (Runtime.Declarations.TakesNoWork)
+            return true;
         if (KeepsOut && !request.IsLastResort)
             return true;
         bool isOwn = from is null;

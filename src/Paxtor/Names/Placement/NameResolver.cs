@@ -472,20 +472,26 @@ internal sealed class NameResolver(NameService service)
 
         // A node is a member, also in its own list, only when it has a session.
         ProcessDeclarations own = service.Runtime.Declarations;
-        return own.HostsNames && own.Find(spec.Class) is not null
-                ? StoreObstacle.Error(
-                    service.Store,
-                    "This node has no session yet, and no other node in the cluster declares the actor class "
-                        + $"'{spec.Class}'. Nothing was started or sent for the actor {spec}.",
-                    $"This node has no session. Nothing was started or sent for the actor {spec}."
-                )
-            : spec.Class == TopicActor.Class
-                ? new ContractException(
-                    "No node in the cluster hosts topics: start one that calls AddPaxtorTopic with hostsTopics: true."
-                )
-            : new ContractException(
-                $"No node in the cluster declares the actor class '{spec.Class}' (services.AddProcess<…>() or "
-                    + "PaxtorOptions.Processes) and has the services that its constructor needs."
+        if (own.HostsNames && own.Find(spec.Class) is not null)
+            return StoreObstacle.Error(
+                service.Store,
+                "This node has no session yet, and no other node in the cluster declares the actor class "
+                    + $"'{spec.Class}'. Nothing was started or sent for the actor {spec}.",
+                $"This node has no session. Nothing was started or sent for the actor {spec}."
             );
+
+        bool isTopic = spec.Class == TopicActor.Class;
+        if (own.TakesNoWork && own.Find(spec.Class) is not null)
+            return new ContractException(
+                "Paxtor:TakesWork is false on this node, and no other node can run the "
+                    + $"{(isTopic ? "topic" : "actor")} {spec}. Start a node that registers it and takes work, or "
+                    + "remove the setting."
+            );
+
+        string problem = isTopic
+            ? "No node in the cluster hosts topics: start one that calls AddPaxtorTopic with hostsTopics: true."
+            : $"No node in the cluster declares the actor class '{spec.Class}' (services.AddProcess<…>() or "
+                + "PaxtorOptions.Processes) and has the services that its constructor needs.";
+        return new ContractException($"{problem} Nodes on which Paxtor:TakesWork is false do not count.");
     }
 }

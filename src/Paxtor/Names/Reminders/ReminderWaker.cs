@@ -48,7 +48,11 @@ internal sealed class ReminderWaker(NameService service) : IDisposable
     /// </param>
     public void Start(TimeSpan delay)
     {
-        if (service.Runtime.Declarations.All.Any(static d => typeof(IReminderHandler).IsAssignableFrom(d.Type)))
+        ProcessDeclarations declarations = service.Runtime.Declarations;
+        if (
+            declarations.HostsNames
+            && declarations.All.Any(static d => typeof(IReminderHandler).IsAssignableFrom(d.Type))
+        )
             LoopTasks.Run(Loop, RunAsync(delay));
     }
 

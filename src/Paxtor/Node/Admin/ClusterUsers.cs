@@ -9,7 +9,7 @@ internal static class ClusterUsers
 {
     /// <summary>
     /// Returns the nodes that must stop before a move to another engine. Voters must run for it, so they count only if
-    /// they host actors or use a lock, which <c>paxtor node</c> never does.
+    /// they host actors, use a lock or are set to take no work, none of which <c>paxtor node</c> does.
     /// </summary>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
     public static async Task<IReadOnlyList<string>> ReadAsync(PaxtorNode node, CancellationToken cancellationToken)
@@ -19,7 +19,12 @@ internal static class ClusterUsers
             ? await node.GetVotersAsync(cancellationToken).ConfigureAwait(false)
             : [];
         return sessions
-            .Where(s => s.Locks > 0 || s.Record!.Classes.Count > 0 || voters.All(v => v.Name != s.Record.Node))
+            .Where(s =>
+                s.Locks > 0
+                || s.Record!.Classes.Count > 0
+                || s.Record.TakesNoWork
+                || voters.All(v => v.Name != s.Record.Node)
+            )
             .Select(static s => s.Record?.Node ?? $"the owner of the lease {s.Lease}")
             .Distinct()
             .ToArray();

@@ -403,11 +403,24 @@ public sealed class PaxtorOptions
     /// <summary>Whether <c>AddPaxtor</c> adds the node's health checks. The default is true.</summary>
     /// <remarks>
     /// An endpoint without a predicate runs all checks, and <c>paxtor.ready</c> fails during an outage. Set this to
-    /// false if such an endpoint is a liveness probe.
+    /// false if such an endpoint is a liveness probe, or a readiness probe that answers 503 for <c>Degraded</c>, which
+    /// a failing job causes.
     /// </remarks>
     public bool HealthChecks { get; set; } = true;
 
-    /// <summary>Whether this node runs jobs, singletons, reminders and actors. The default is true.</summary>
+    /// <summary>
+    /// Whether this node runs queued and scheduled jobs, singletons, reminders, virtual actors and topics. The default
+    /// is true.
+    /// </summary>
+    /// <remarks>
+    /// <para>Set it to false on a tool or web instance that shares the registrations of the workers. The node still
+    /// enqueues, relays its outbox, locks, calls, publishes, subscribes and votes. It takes no work even if no other
+    /// node does: jobs then wait, and a call to a virtual actor fails with a <see cref="ContractException"/> at its
+    /// timeout.</para>
+    /// <para>The supervisors of <c>AddSupervisor</c> do not start. What code starts on this very node does run: an
+    /// actor of <see cref="IProcesses"/>, and the jobs of a pool that attaches the node.</para>
+    /// <para>The value is read at startup. To move the actors off a running node, use <c>paxtor names move</c>.</para>
+    /// </remarks>
     public bool TakesWork { get; set; } = true;
 
     /// <summary>

@@ -103,10 +103,18 @@ internal sealed class ProcessDeclarations
     }
 
     /// <summary>
-    /// Whether the application declares a class of its own. <see cref="Supervisor"/> is always declared. A node that
-    /// declares nothing else hosts no names, because it may only be a command that runs for a moment.
+    /// Whether <see cref="PaxtorOptions.TakesWork"/> is false. Then the classes serve only to call actors by key, and
+    /// for starts that code requests on this node.
     /// </summary>
-    public bool HostsNames => All.Any(static d => d.Type != typeof(Supervisor) && d.Name != DeclaredTopic.Relay);
+    public bool TakesNoWork { get; init; }
+
+    /// <summary>
+    /// Whether the node takes work, and the application declares a class of its own. <see cref="Supervisor"/> is always
+    /// declared. A node that declares nothing else hosts no names, because it may only be a command that runs for a
+    /// moment.
+    /// </summary>
+    public bool HostsNames =>
+        !TakesNoWork && All.Any(static d => d.Type != typeof(Supervisor) && d.Name != DeclaredTopic.Relay);
 
     /// <summary>Finds the declaration of a class. Returns null when it is not declared.</summary>
     public ProcessDeclaration? Find(Type type) => byType.GetValueOrDefault(type);

@@ -40,6 +40,18 @@ public sealed class SessionsCommandTests
     }
 
     [Fact]
+    public async Task List_MarksTheNodesThatTakeNoWork()
+    {
+        await using AnyEngine engine = await AnyEngine.StartAsync(EngineKind.Quorum);
+        await using PaxtorNode worker = await StartOwnerAsync(engine, "worker", "a");
+        await using PaxtorNode web = await StartOwnerAsync(engine, "web", "b", takesWork: false);
+        JsonNode marked = Assert.Single(await ListAsync(engine), static s => (bool)s["takesNoWork"]!);
+        Assert.Equal(web.Name, (string?)marked["node"]);
+        (_, string table, _) = await ChildProcess.RunAsync("Paxtor.Cli", ["sessions", .. engine.Arguments]);
+        Assert.StartsWith(web.Name, Assert.Single(table.Split('\n'), static l => l.Contains("takes no work")));
+    }
+
+    [Fact]
     public async Task End_NeverGuesses_AndDoesNotWaitForAnOverdueLease()
     {
         await using AnyEngine engine = await AnyEngine.StartAsync(EngineKind.Postgres);
@@ -129,11 +141,13 @@ public sealed class SessionsCommandTests
         AnyEngine engine,
         string name,
         string key,
-        string host = "127.0.0.1"
+        string host = "127.0.0.1",
+        bool takesWork = true
     )
     {
         PaxtorOptions options = engine.ClientOptions(name);
         options.Name = $"{name}@{host}";
+        options.TakesWork = takesWork;
         options.SessionTimeToLive = TimeSpan.FromMinutes(30);
         options.SessionRenewal = TimeSpan.FromSeconds(0.5);
         PaxtorNode node = await PaxtorNode.StartAsync(options);

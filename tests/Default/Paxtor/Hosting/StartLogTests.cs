@@ -25,10 +25,11 @@ public sealed class StartLogTests
         using TempFolder root = new();
         TestLog log = new(LogLevel.Debug);
         using IHost host = await StartAsync(TestHost.Builder("Development", root.Path), log);
-        // A busy machine may add a warning of its disk or thread pool.
+        // The host's own events have no names. A busy machine may add a warning of its disk or thread pool.
         Assert.Equal(
             ["LogVoters", "LogSurvivesPauses", "LogSingle"],
-            log.Entries.Where(static e => e.Level == LogLevel.Information).Select(static e => e.Event)
+            log.Entries.Where(static e => e is { Level: LogLevel.Information, Event: not null })
+                .Select(static e => e.Event)
         );
         Assert.All(Steps, step => Assert.Equal([LogLevel.Debug], LevelsOf(log, step)));
 

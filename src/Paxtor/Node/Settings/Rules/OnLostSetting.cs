@@ -20,6 +20,8 @@ internal static class OnLostSetting
     /// <summary>Whether a singleton or a virtual actor can terminate the process.</summary>
     public static bool MayTerminate(PaxtorOptions options)
     {
+        if (!options.TakesWork)
+            return false;
         IEnumerable<DeclaredClass> classes = options.Processes.Classes.Values.Where(static c =>
             c.Type != typeof(Supervisor)
         );
@@ -32,7 +34,7 @@ internal static class OnLostSetting
 
     /// <summary>Whether the application has <see cref="OnLost.FailFast"/> owners, but not the setting.</summary>
     public static bool IsUndecided(PaxtorOptions options, ProcessDeclarations declarations) =>
-        options.OnLost is null
+        options is { OnLost: null, TakesWork: true }
         && (
             declarations.All.Any(static d =>
                 !d.IsBuiltIn && d.Type != typeof(Supervisor) && d.Names.OnLost == OnLost.FailFast

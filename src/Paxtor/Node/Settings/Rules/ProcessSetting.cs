@@ -43,7 +43,7 @@ internal static class ProcessSetting
     {
         try
         {
-            return new ProcessDeclarations(options.Processes);
+            return new ProcessDeclarations(options.Processes) { TakesNoWork = !options.TakesWork };
         }
         catch (ContractException e)
         {
