@@ -66,7 +66,8 @@ public static class FenceEndpointExtensions
         ILocks locks = context.RequestServices.GetService<ILocks>()
             ?? throw new InvalidOperationException(
                 "RequireFence() queries the cluster for the lock's owner, but no Paxtor node is registered. "
-                    + "Call builder.AddPaxtor(), or pass your own check: RequireFence((context, fence) => …)."
+                    + "Call builder.AddPaxtor() or services.AddPaxtor(), or pass your own check: "
+                    + "RequireFence((context, fence) => …)."
             );
         if (needed is { } key)
         {

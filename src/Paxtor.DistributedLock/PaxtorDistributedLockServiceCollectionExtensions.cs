@@ -9,7 +9,7 @@ public static class PaxtorDistributedLockServiceCollectionExtensions
 {
     /// <summary>
     /// Registers <see cref="IDistributedLockProvider"/> and the other DistributedLock providers, backed by the node
-    /// that <c>builder.AddPaxtor()</c> adds.
+    /// that <c>AddPaxtor</c> adds.
     /// </summary>
     /// <param name="services">The service collection.</param>
     public static IServiceCollection AddPaxtorDistributedLock(this IServiceCollection services)
@@ -19,7 +19,7 @@ public static class PaxtorDistributedLockServiceCollectionExtensions
             .AddSingleton(static s => new PaxtorSynchronizationProvider(
                 s.GetService<ILocks>()
                     ?? throw new InvalidOperationException(
-                        "AddPaxtorDistributedLock has no node: also call builder.AddPaxtor()."
+                        "AddPaxtorDistributedLock has no node: also call builder.AddPaxtor() or services.AddPaxtor()."
                     )
             ))
             .AddSingleton<IDistributedLockProvider>(Find)

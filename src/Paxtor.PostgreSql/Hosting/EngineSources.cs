@@ -29,7 +29,7 @@ internal sealed class EngineSources(SettingSources node)
     /// <summary>The path of the engine's section.</summary>
     public string Path => Section?.Path ?? PostgreSqlEngineOptions.SectionName;
 
-    private IConfigurationSection? Section => ChosenSection ?? node.Section?.GetSection(SectionKey);
+    public IConfigurationSection? Section => ChosenSection ?? node.Section?.GetSection(SectionKey);
 
     /// <summary>Reads the settings of a section.</summary>
     /// <exception cref="PaxtorConfigurationException">It holds an unknown setting or a wrong value.</exception>

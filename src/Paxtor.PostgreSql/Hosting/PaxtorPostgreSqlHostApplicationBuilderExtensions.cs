@@ -1,9 +1,4 @@
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Options;
 using Npgsql;
-using Paxtor;
-using Paxtor.Hosting;
-using Paxtor.Node;
 using Paxtor.PostgreSql;
 
 namespace Microsoft.Extensions.Hosting;
@@ -32,7 +27,7 @@ public static class PaxtorPostgreSqlHostApplicationBuilderExtensions
     /// <c>QuorumUnavailableException</c> if it holds up the host's start; other requests wait.</para>
     /// </remarks>
     public static TBuilder UsePaxtorPostgreSql<TBuilder>(this TBuilder builder)
-        where TBuilder : IHostApplicationBuilder => Use(builder, static _ => new Call(""));
+        where TBuilder : IHostApplicationBuilder => Use(builder, EngineCall.ForConfiguredDatabase());
 
     /// <summary>Uses the PostgreSQL database of a connection string instead of the embedded quorum.</summary>
     /// <typeparam name="TBuilder">The type of the builder.</typeparam>
@@ -45,11 +40,7 @@ public static class PaxtorPostgreSqlHostApplicationBuilderExtensions
     /// <returns>The same builder.</returns>
     public static TBuilder UsePaxtorPostgreSql<TBuilder>(this TBuilder builder, string? connectionString)
         where TBuilder : IHostApplicationBuilder =>
-        Use(builder, services =>
-            connectionString is { Length: > 0 } && NodesOf(services).Contains(connectionString, StringComparer.Ordinal)
-                ? new Call(connectionString)
-                : new Call("", choice => choice.Read(connectionString))
-        );
+        Use(builder, EngineCall.ForNodeOrDatabase(connectionString));
 
     /// <summary>Uses the PostgreSQL database of a connection string for one of several nodes.</summary>
     /// <typeparam name="TBuilder">The type of the builder.</typeparam>
@@ -58,11 +49,7 @@ public static class PaxtorPostgreSqlHostApplicationBuilderExtensions
     /// <param name="connectionString">See <see cref="PostgreSqlEngineOptions.ConnectionString"/>.</param>
     /// <returns>The same builder.</returns>
     public static TBuilder UsePaxtorPostgreSql<TBuilder>(this TBuilder builder, string name, string? connectionString)
-        where TBuilder : IHostApplicationBuilder
-    {
-        ArgumentNullException.ThrowIfNull(name);
-        return Use(builder, _ => new Call(name, choice => choice.Read(connectionString)));
-    }
+        where TBuilder : IHostApplicationBuilder => Use(builder, EngineCall.For(name, connectionString));
 
     /// <summary>Uses the PostgreSQL database of a data source instead of the embedded quorum.</summary>
     /// <typeparam name="TBuilder">The type of the builder.</typeparam>
@@ -102,70 +89,13 @@ public static class PaxtorPostgreSqlHostApplicationBuilderExtensions
         string name,
         Func<IServiceProvider, NpgsqlDataSource> dataSource
     )
-        where TBuilder : IHostApplicationBuilder
-    {
-        ArgumentNullException.ThrowIfNull(name);
-        ArgumentNullException.ThrowIfNull(dataSource);
-        return Use(builder, services =>
-        {
-            Lazy<NpgsqlDataSource> once = new(() =>
-                dataSource(services)
-                ?? throw new PaxtorConfigurationException(
-                    "The function passed to UsePaxtorPostgreSql returned null. Register the data source first."
-                )
-            );
-            return new Call(name, _ => Database.Of(once.Value, SettingOrigin.Code));
-        });
-    }
+        where TBuilder : IHostApplicationBuilder => Use(builder, EngineCall.For(name, dataSource));
 
-    private static TBuilder Use<TBuilder>(TBuilder builder, Func<IServiceProvider, Call> read)
+    private static TBuilder Use<TBuilder>(TBuilder builder, Func<IServiceProvider, EngineCall> read)
         where TBuilder : IHostApplicationBuilder
     {
         ArgumentNullException.ThrowIfNull(builder);
-        EnsureCreatedFilter.Shared.Hold();
-        new NodeNeed(nameof(UsePaxtorPostgreSql), Cluster: null).AddTo(builder.Services);
-        builder.Services.AddSingleton<IConfigureOptions<PaxtorOptions>>(services =>
-        {
-            // In other environments, tests and developers recreate the database at any time.
-            if (builder.Environment.IsProduction() && services.GetService<IHostApplicationLifetime>() is { } lifetime)
-                lifetime.ApplicationStarted.Register(EnsureCreatedFilter.Shared.Release);
-            Call call = read(services);
-            string[] nodes = NodesOf(services);
-            // Otherwise the node that was meant would, in Development, be a cluster by itself.
-            if (!nodes.Contains(call.Node, StringComparer.Ordinal))
-                return new ConfigureNamedOptions<PaxtorOptions>(null, o =>
-                    o.Sources.Findings.Errors.Add(Unmatched(call, nodes))
-                );
-            return new ConfigureNamedOptions<PaxtorOptions>(call.Node, options =>
-            {
-                options.Sources.Name = call.Node;
-                options.Sources.Section ??= builder.Configuration.GetSection(
-                    PaxtorOptions.SectionName + (call.Node.Length > 0 ? $":{call.Node}" : "")
-                );
-                options.Use(
-                    new EngineSources(options.Sources)
-                    {
-                        Argument = call.Argument,
-                        Registered = services.GetService<NpgsqlDataSource>,
-                    }
-                );
-            });
-        });
+        EngineCall.AddTo(builder.Services, read, builder.Configuration);
         return builder;
     }
-
-    private static string[] NodesOf(IServiceProvider services) =>
-        [.. services.GetServices<NodeRegistration>().Select(static node => node.Name)];
-
-    /// <summary>The name is not shown, since it is the connection string if the arguments are swapped.</summary>
-    private static string Unmatched(Call call, string[] nodes)
-    {
-        string meant = call.Node.Length > 0 ? "a name that no node has" : "the node without a name";
-        IEnumerable<string> added = nodes.Select(static n => n.Length > 0 ? $"AddPaxtor(\"{n}\")" : "AddPaxtor()");
-        return $"UsePaxtorPostgreSql is called for {meant}, but the application calls only "
-            + $"{string.Join(" and ", added)}. Pass the same name as the first argument of both.";
-    }
-
-    /// <summary>The node that a call is for, and the database that it has passed, if any.</summary>
-    private sealed record Call(string Node, Func<DatabaseChoice, Database>? Argument = null);
 }

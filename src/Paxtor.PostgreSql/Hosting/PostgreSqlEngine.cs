@@ -60,5 +60,7 @@ internal sealed class PostgreSqlEngine(EngineSources sources, Func<bool> isDevel
 
     internal override string[] ReadSilentPeers(ICoordinationStore store) => ((PostgreSqlStore)store).SilentPeers;
 
+    internal override bool LacksSection => sources.Section is null;
+
     internal override IReadOnlyList<string> ReadHosts() => sources.Read().Database.Hosts;
 }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using Paxtor.Foundation.Text;
 using Paxtor.Node;
@@ -12,6 +13,14 @@ internal sealed class ConfigurationBinding(
     IReadOnlyList<string> nodeSections
 ) : IConfigureNamedOptions<PaxtorOptions>
 {
+    public string Name => name;
+
+    public bool Reads(IConfigurationSection section) =>
+        configuration is IConfigurationSection own && own.Path.Equals(section.Path, StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>Reads only the section, without some of its settings. No engine learns of the section.</summary>
+    public void BindExcept(IReadOnlyList<string> settings, PaxtorOptions options) => Bind(configuration, options, settings);
+
     public void Configure(PaxtorOptions options) => Configure(Options.DefaultName, options);
 
     public void Configure(string? optionsName, PaxtorOptions options)
@@ -33,7 +42,7 @@ internal sealed class ConfigurationBinding(
 
         try
         {
-            Bind(ApplyConnectionString(options), options);
+            Bind(ApplyConnectionString(options), options, skipped: []);
         }
         catch (PaxtorConfigurationException e)
         {
@@ -86,11 +95,11 @@ internal sealed class ConfigurationBinding(
         }
     }
 
-    private void Bind(IConfiguration section, PaxtorOptions options)
+    private void Bind(IConfiguration section, PaxtorOptions options, IReadOnlyList<string> skipped)
     {
         SettingFindings findings = options.Sources.Findings;
         SettingBinder binder = new(findings, nodeSections);
-        options.Sources.UnknownKeys.AddRange(binder.BindKnown(section, options));
+        options.Sources.UnknownKeys.AddRange(binder.BindKnown(section, options, skipped));
         if (options.Locks is not null)
         {
             // The record is immutable to the application, which may therefore share it between nodes.
@@ -109,4 +118,8 @@ internal sealed class ConfigurationBinding(
 }
 
 /// <summary>A node of the application, with the name of its options and its configuration section.</summary>
-internal sealed record NodeRegistration(string Name, string Section);
+internal sealed record NodeRegistration(string Name, string Section)
+{
+    public static string[] SectionsOf(IServiceProvider services) =>
+        [.. services.GetServices<NodeRegistration>().Select(static node => node.Section)];
+}

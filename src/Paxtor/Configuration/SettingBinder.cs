@@ -29,11 +29,12 @@ internal sealed class SettingBinder(SettingFindings findings, IEnumerable<string
             findings.Errors.Add(SettingNames.ExplainUnknown<T>(unknown, hint));
     }
 
-    /// <summary>Binds a section, and returns its unknown keys.</summary>
+    /// <summary>Binds a section, except for the skipped settings, and returns its unknown keys.</summary>
     /// <exception cref="PaxtorConfigurationException">The layers of a list are ambiguous.</exception>
     public List<IConfigurationSection> BindKnown<[DynamicallyAccessedMembers(Properties)] T>(
         IConfiguration section,
-        T options
+        T options,
+        IReadOnlyList<string>? skipped = null
     )
         where T : class
     {
@@ -46,13 +47,15 @@ internal sealed class SettingBinder(SettingFindings findings, IEnumerable<string
             );
             if (property is null)
                 unknown.Add(key);
-            else
+            else if (IsWanted(property))
                 BindKey(key, options, property);
         }
 
-        foreach (PropertyInfo list in settings.Where(IsList))
+        foreach (PropertyInfo list in settings.Where(IsList).Where(IsWanted))
             SetList(options, list, LayeredList.Read(section, list.Name));
         return unknown;
+
+        bool IsWanted(PropertyInfo property) => skipped?.Contains(property.Name, StringComparer.Ordinal) != true;
     }
 
     /// <summary>Sets a list, whose property must return a <see cref="SettingList"/>. Null changes nothing.</summary>

@@ -19,7 +19,7 @@ internal static class SettingErrors
         if (sources.ConnectionError is not null)
             return [sources.ConnectionError];
 
-        List<string> errors = [.. ExplainUnknownKeys(options, section, nodeSections), .. sources.Findings.Errors];
+        List<string> errors = [.. ExplainUnknownKeys(sources.UnknownKeys, options, section, nodeSections), .. sources.Findings.Errors];
         try
         {
             SettingsValidator.Validate(options).Security.Dispose();
@@ -55,7 +55,9 @@ internal static class SettingErrors
                 .Replace(Named, section + ":", StringComparison.Ordinal);
     }
 
-    private static IEnumerable<string> ExplainUnknownKeys(
+    /// <summary>Returns an error for each of the keys that belongs to neither an engine nor another node.</summary>
+    public static IEnumerable<string> ExplainUnknownKeys(
+        IEnumerable<IConfigurationSection> keys,
         PaxtorOptions options,
         string section,
         IReadOnlyList<string> nodeSections
@@ -69,7 +71,7 @@ internal static class SettingErrors
         // The engine's own section can be misspelt too.
         string[] engineKey = engine?.IsExclusive == true ? [ConfigurationPath.GetSectionKey(engine.Setting)] : [];
 
-        foreach (IConfigurationSection key in options.Sources.UnknownKeys)
+        foreach (IConfigurationSection key in keys)
         {
             if (!knownSections.Exists(known => IsWithin(known, key.Path)))
                 yield return SettingNames.ExplainUnknown<PaxtorOptions>(

@@ -9,10 +9,12 @@ namespace Paxtor.Hosting;
 internal sealed record NodeNeed(string Call, string? Cluster)
 {
     public string Problem =>
-        $"{Call} has no node: also call builder.AddPaxtor({(Key is null ? "" : $"\"{Key}\"")}), or pass the same "
-        + "cluster name to both.";
+        $"{Call} has no node: also call builder.AddPaxtor({Argument}) or services.AddPaxtor({Argument}), or pass "
+        + "the same cluster name to both.";
 
     private string? Key => Cluster is "" ? null : Cluster;
+
+    private string Argument => Key is null ? "" : $"\"{Key}\"";
 
     /// <summary>Makes room for the services of a node.</summary>
     public static void RemovePlaceholders(IServiceCollection services, string cluster)

@@ -12,16 +12,28 @@ using Paxtor.Transport;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Adds Paxtor nodes to a service collection. With a host builder, use <c>builder.AddPaxtor()</c>.</summary>
+/// <summary>
+/// Adds Paxtor nodes to a service collection, as in a <c>Startup</c> class. The nodes are the same as those of
+/// <see cref="PaxtorHostApplicationBuilderExtensions.AddPaxtor{TBuilder}(TBuilder, Action{PaxtorOptions})"/>.
+/// </summary>
 public static class PaxtorServiceCollectionExtensions
 {
     /// <summary>
-    /// Adds a Paxtor node that is configured from a section. See
-    /// <see cref="PaxtorHostApplicationBuilderExtensions.AddPaxtor{TBuilder}(TBuilder, Action{PaxtorOptions})"/>.
+    /// Adds a Paxtor node with the settings of the application's configuration: its section <c>Paxtor</c>, and
+    /// <c>ConnectionStrings:paxtor</c>.
     /// </summary>
     /// <param name="services">The service collection.</param>
+    public static IServiceCollection AddPaxtor(this IServiceCollection services)
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        return AddFromServices(services, Options.Options.DefaultName, configure: null);
+    }
+
+#pragma warning disable RS0026 // No call fits two of the overloads.
+    /// <summary>Adds a Paxtor node with the settings of a configuration.</summary>
+    /// <param name="services">The service collection.</param>
     /// <param name="configuration">
-    /// The configuration section with the settings, such as <c>configuration.GetSection("Paxtor")</c>.
+    /// The application's configuration, whose section <c>Paxtor</c> is read; or any section with the settings.
     /// </param>
     /// <param name="configure">Overrides the options read from the configuration. May be null.</param>
     public static IServiceCollection AddPaxtor(
@@ -32,23 +44,59 @@ public static class PaxtorServiceCollectionExtensions
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(configuration);
-        return Add(services, Options.Options.DefaultName, configuration, configure);
+        return AddFrom(services, Options.Options.DefaultName, configuration, configure);
     }
 
-    /// <summary>Adds a Paxtor node that is configured in code.</summary>
+    /// <summary>Adds a Paxtor node that is configured in code, on top of the section <c>Paxtor</c>.</summary>
     /// <param name="services">The service collection.</param>
-    /// <param name="configure">Configures the options.</param>
+    /// <param name="configure">
+    /// Overrides the options read from the application's configuration. If that has settings for the node, the
+    /// callback runs twice: first without them.
+    /// </param>
+    /// <remarks>
+    /// <para>If the callback selects the voters or the engine, the node takes its deployment from code alone:
+    /// <c>Quorum</c>, <c>Cluster</c>, <c>Name</c>, <c>DataDirectory</c>, <c>Durability</c>, <c>Found</c>,
+    /// <c>Listen</c>, <c>Advertise</c>, the credentials, <c>Strict</c>, the engine's section and the connection string.
+    /// A warning names those that the configuration sets differently. Pass the configuration to read them too.</para>
+    /// <para>If the node could start without the section, a mistake in the section is only a warning.</para>
+    /// <para>Neither applies with <c>services.UsePaxtorPostgreSql()</c> or <c>services.UsePaxtorEtcd()</c>, where the
+    /// node reads all of its settings.</para>
+    /// </remarks>
     public static IServiceCollection AddPaxtor(this IServiceCollection services, Action<PaxtorOptions> configure)
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(configure);
-        return Add(services, Options.Options.DefaultName, null, configure);
+        services.TryAddTransient<IOptionsFactory<PaxtorOptions>>(static s => new ImplicitSection(s));
+        return Add(services, Options.Options.DefaultName, PaxtorOptions.SectionName, configure);
     }
 
     /// <summary>Adds a named node, for an application that joins several clusters.</summary>
     /// <param name="services">The service collection.</param>
+    /// <param name="name">
+    /// The service key, and the default of <see cref="PaxtorOptions.Cluster"/>. The settings are in the section
+    /// <c>Paxtor:name</c> of the application's configuration, and in <c>ConnectionStrings:name</c>.
+    /// </param>
+    /// <param name="configure">Overrides the options read from the configuration. May be null.</param>
+    /// <exception cref="ArgumentException">
+    /// The name is reserved for a setting, or is not a valid cluster name.
+    /// </exception>
+    public static IServiceCollection AddPaxtor(
+        this IServiceCollection services,
+        string name,
+        Action<PaxtorOptions>? configure = null
+    )
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        CheckName(name);
+        return AddFromServices(services, name, configure);
+    }
+
+    /// <summary>Adds a named node with the settings of a configuration.</summary>
+    /// <param name="services">The service collection.</param>
     /// <param name="name">The service key, and the default of <see cref="PaxtorOptions.Cluster"/>.</param>
-    /// <param name="configuration">The configuration section with the settings of this node.</param>
+    /// <param name="configuration">
+    /// The application's configuration, whose section <c>Paxtor:name</c> is read; or any section with the settings.
+    /// </param>
     /// <param name="configure">Overrides the options read from the configuration. May be null.</param>
     /// <exception cref="ArgumentException">
     /// The name is reserved for a setting, or is not a valid cluster name.
@@ -62,6 +110,13 @@ public static class PaxtorServiceCollectionExtensions
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(configuration);
+        CheckName(name);
+        return AddFrom(services, name, configuration, configure);
+    }
+#pragma warning restore RS0026
+
+    private static void CheckName(string name)
+    {
         if (!NodeName.IsValidCluster(name))
             throw new ArgumentException(
                 $"'{name}' is not a valid cluster name: use at most {NodeName.MaxNameChars} ASCII letters, digits, "
@@ -74,31 +129,51 @@ public static class PaxtorServiceCollectionExtensions
                     + "name.",
                 nameof(name)
             );
-        return Add(services, name, configuration, configure);
     }
 
-    private static string[] SectionsOf(IServiceProvider services) =>
-        [.. services.GetServices<NodeRegistration>().Select(static r => r.Section)];
+    private static IServiceCollection AddFrom(
+        IServiceCollection services,
+        string name,
+        IConfiguration configuration,
+        Action<PaxtorOptions>? configure
+    )
+    {
+        if (ApplicationConfiguration.IsWhole(configuration))
+            configuration = configuration.GetSection(ApplicationConfiguration.PathOf(name));
+        AddBinding(services, name, _ => configuration);
+        string section = (configuration as IConfigurationSection)?.Path ?? PaxtorOptions.SectionName;
+        return Add(services, name, section, configure);
+    }
+
+    private static IServiceCollection AddFromServices(
+        IServiceCollection services,
+        string name,
+        Action<PaxtorOptions>? configure
+    )
+    {
+        AddBinding(services, name, s => ApplicationConfiguration.SectionOf(s, name));
+        return Add(services, name, ApplicationConfiguration.PathOf(name), configure);
+    }
+
+    private static void AddBinding(IServiceCollection services, string name, Func<IServiceProvider, IConfiguration> find) =>
+        services.AddSingleton<IConfigureOptions<PaxtorOptions>>(s => new ConfigurationBinding(
+            name,
+            find(s),
+            NodeRegistration.SectionsOf(s)
+        ));
 
     private static IServiceCollection Add(
         IServiceCollection services,
         string name,
-        IConfiguration? configuration,
+        string section,
         Action<PaxtorOptions>? configure
     )
     {
-        if (configuration is not null)
-            services.AddSingleton<IConfigureOptions<PaxtorOptions>>(s => new ConfigurationBinding(
-                name,
-                configuration,
-                SectionsOf(s)
-            ));
         if (configure is not null)
             services.Configure(name, configure);
         if (services.Any(d => d.IsKeyedService && d.ServiceType == typeof(HostedNode) && Equals(d.ServiceKey, name)))
             return services;
 
-        string section = (configuration as IConfigurationSection)?.Path ?? PaxtorOptions.SectionName;
         bool named = name.Length > 0;
         NodeNeed.RemovePlaceholders(services, name);
         NodeRegistration node = new(name, section);
@@ -140,7 +215,7 @@ public static class PaxtorServiceCollectionExtensions
         return services;
 
         HostSettings Settings(IServiceProvider provider) =>
-            new(node, SectionsOf(provider), provider.GetService<IHostEnvironment>());
+            new(node, NodeRegistration.SectionsOf(provider), provider.GetService<IHostEnvironment>());
 
         HostedNode Hosted(IServiceProvider provider) => provider.GetRequiredKeyedService<HostedNode>(name);
     }

@@ -19,7 +19,7 @@ namespace Paxtor;
 /// A node of a Paxtor cluster, which provides access to locks, actors and scheduled jobs. Thread-safe.
 /// </summary>
 /// <remarks>
-/// <para>With a host, call <c>builder.AddPaxtor()</c> and inject the node. If it is used before the host starts, the
+/// <para>With a host, call <c>AddPaxtor</c> and inject the node. If it is used before the host starts, the
 /// first request for a lock, actor or job starts it. Without a host, call
 /// <see cref="StartAsync(PaxtorOptions, ILoggerFactory, CancellationToken)"/>.</para>
 /// <para>The activity source <c>Paxtor</c> has the spans <c>paxtor.lock.acquire</c>, <c>paxtor.lock.release</c>,

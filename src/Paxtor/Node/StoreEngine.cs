@@ -53,6 +53,9 @@ public abstract class StoreEngine
     /// <summary>Returns the mistakes that are errors only with <see cref="PaxtorOptions.Strict"/>.</summary>
     internal virtual IEnumerable<string> ReadTolerated() => [];
 
+    /// <summary>Whether the engine would read its section of the configuration, but was not given it.</summary>
+    internal virtual bool LacksSection => false;
+
     /// <summary>The setting that names the engine's servers, for advice.</summary>
     internal virtual string ServersSetting => Setting;
 

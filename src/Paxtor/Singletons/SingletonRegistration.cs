@@ -82,7 +82,8 @@ internal static class SingletonRules
     public static PaxtorConfigurationException NoNode(SingletonRegistration registration) =>
         new(
             registration.Cluster.Length == 0
-                ? $"The singleton {registration} has no node: also call builder.AddPaxtor()."
-                : $"The singleton {registration} has no node: call builder.AddPaxtor(\"{registration.Cluster}\"), too."
+                ? $"The singleton {registration} has no node: also call builder.AddPaxtor() or services.AddPaxtor()."
+                : $"The singleton {registration} has no node: call builder.AddPaxtor(\"{registration.Cluster}\") or "
+                    + $"services.AddPaxtor(\"{registration.Cluster}\"), too."
         );
 }

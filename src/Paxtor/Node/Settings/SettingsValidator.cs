@@ -13,6 +13,7 @@ internal static class SettingsValidator
     {
         ArgumentNullException.ThrowIfNull(options);
         SettingFindings findings = new();
+        findings.Warnings.AddRange(options.Sources.Findings.Warnings);
         EngineSetting.WarnOfIgnoredConnection(options, findings);
 
         // The session's times, Heartbeat, and all timeouts.
