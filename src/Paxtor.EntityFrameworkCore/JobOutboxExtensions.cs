@@ -10,14 +10,41 @@ namespace Paxtor.EntityFrameworkCore;
 public static class JobOutboxExtensions
 {
 #pragma warning disable RS0026 // The overloads extend unrelated types.
-    /// <summary>Adds the outbox table to the model; the next migration creates it.</summary>
-    /// <param name="modelBuilder">The builder of <c>OnModelCreating</c>.</param>
+    /// <summary>
+    /// Adds the outbox table to the model after <c>OnModelCreating</c>, so that no loop over the entity types affects
+    /// it. The next migration creates the table.
+    /// </summary>
+    /// <param name="configurationBuilder">The builder of <c>ConfigureConventions</c>.</param>
     /// <param name="table">The name of the table. Do not share it between clusters.</param>
     /// <param name="schema">Its schema, or null for the model's default.</param>
     /// <returns>The same builder.</returns>
     /// <remarks>
     /// Jobs are relayed in the order of the table's generated key. With Hi/Lo or a cached sequence, that is not the
     /// order in which different processes have saved them.
+    /// </remarks>
+    public static ModelConfigurationBuilder AddJobOutbox(
+        this ModelConfigurationBuilder configurationBuilder,
+        string table = "paxtor_outbox",
+        string? schema = null
+    )
+    {
+        ArgumentNullException.ThrowIfNull(configurationBuilder);
+        ArgumentException.ThrowIfNullOrWhiteSpace(table);
+        configurationBuilder.Conventions.Add(_ => new OutboxConvention(table, schema));
+        return configurationBuilder;
+    }
+
+    /// <summary>Adds the outbox table to the model at once; the next migration creates it.</summary>
+    /// <param name="modelBuilder">The builder of <c>OnModelCreating</c>.</param>
+    /// <param name="table">The name of the table. Do not share it between clusters.</param>
+    /// <param name="schema">Its schema, or null for the model's default.</param>
+    /// <returns>The same builder.</returns>
+    /// <remarks>
+    /// <para>Later code in <c>OnModelCreating</c> can rename the table's columns, or add some. The entity type is a
+    /// shared type, so a loop that calls <c>modelBuilder.Entity(type.ClrType)</c> throws. Call this method after such a
+    /// loop, or use <see cref="AddJobOutbox(ModelConfigurationBuilder, string, string)"/>.</para>
+    /// <para>Jobs are relayed in the order of the table's generated key. With Hi/Lo or a cached sequence, that is not
+    /// the order in which different processes have saved them.</para>
     /// </remarks>
     public static ModelBuilder AddJobOutbox(
         this ModelBuilder modelBuilder,
@@ -27,7 +54,7 @@ public static class JobOutboxExtensions
     {
         ArgumentNullException.ThrowIfNull(modelBuilder);
         ArgumentException.ThrowIfNullOrWhiteSpace(table);
-        OutboxTable.AddTo(modelBuilder, table, schema);
+        OutboxTable.AddTo(modelBuilder.Model, table, schema);
         return modelBuilder;
     }
 

@@ -2,7 +2,6 @@ using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Metadata;
-using Microsoft.EntityFrameworkCore.Metadata.Builders;
 using Microsoft.EntityFrameworkCore.Storage;
 using Paxtor.JobQueues;
 using Row = System.Collections.Generic.Dictionary<string, object>;
@@ -44,8 +43,9 @@ internal sealed class OutboxTable
         this.context = context;
         entity = context.Model.FindEntityType(EntityName)
             ?? throw new InvalidOperationException(
-                $"{context.GetType().Name} has no job outbox. Call modelBuilder.AddJobOutbox() in OnModelCreating, "
-                    + "and add a migration."
+                $"{context.GetType().Name} has no job outbox. Call configurationBuilder.AddJobOutbox() in "
+                    + "ConfigureConventions, or modelBuilder.AddJobOutbox() at the end of OnModelCreating, and add a "
+                    + "migration."
             );
         if (!context.Database.IsRelational())
             throw new InvalidOperationException(
@@ -61,21 +61,15 @@ internal sealed class OutboxTable
 
     private string Table => Sql.DelimitIdentifier(entity.GetTableName()!, entity.GetSchema());
 
-    public static void AddTo(ModelBuilder model, string table, string? schema)
+    /// <remarks>
+    /// The entity type is a property bag, because proxies and compiled models would need a public class. A class would
+    /// also get the columns of every loop that skips shared types, which changes the tables that applications have.
+    /// </remarks>
+    public static void AddTo(IMutableModel model, string table, string? schema)
     {
-        // A property bag, because proxies and compiled models would need a public class.
-        EntityTypeBuilder row = model.SharedTypeEntity<Row>(EntityName);
-        row.ToTable(table, schema);
-        row.IndexerProperty<long>(Sequence).ValueGeneratedOnAdd();
-        row.HasKey(Sequence);
-        row.IndexerProperty<string>(Id).IsRequired().HasMaxLength(OutboxRow.IdChars);
-        row.IndexerProperty<string>(Queue).IsRequired().HasMaxLength(OutboxRow.MaxQueueChars);
-        row.IndexerProperty<string>(JobId).IsRequired().IsUnicode().HasMaxLength(NewJob.MaxTextChars);
-        row.IndexerProperty<byte[]>(Job).IsRequired();
-        row.IndexerProperty<bool>(Replaces);
-        row.IndexerProperty<long>(Relayed);
-        row.HasIndex(Id);
-        row.HasIndex(Relayed, Queue, Sequence);
+        IMutableEntityType row = model.FindEntityType(EntityName) ?? AddEntityType(model);
+        row.SetTableName(table);
+        row.SetSchema(schema);
     }
 
     public void Add(string queue, OutboxRow row)
@@ -148,6 +142,32 @@ internal sealed class OutboxTable
             return;
         long end = Math.Min(before, (long)oldest[0] + DeletionSpan);
         await RunAsync($"DELETE {obsolete}", [(Relayed, end)], cancellationToken).ConfigureAwait(false);
+    }
+
+    private static IMutableEntityType AddEntityType(IMutableModel model)
+    {
+        IMutableEntityType row = model.AddEntityType(EntityName, typeof(Row));
+        IMutableProperty sequence = AddColumn(Sequence, typeof(long));
+        sequence.ValueGenerated = ValueGenerated.OnAdd;
+        row.SetPrimaryKey(sequence);
+        IMutableProperty id = AddColumn(Id, typeof(string), OutboxRow.IdChars);
+        IMutableProperty queue = AddColumn(Queue, typeof(string), OutboxRow.MaxQueueChars);
+        AddColumn(JobId, typeof(string), NewJob.MaxTextChars).SetIsUnicode(true);
+        AddColumn(Job, typeof(byte[]));
+        AddColumn(Replaces, typeof(bool));
+        IMutableProperty relayed = AddColumn(Relayed, typeof(long));
+        row.AddIndex(id);
+        row.AddIndex([relayed, queue, sequence]);
+        return row;
+
+        IMutableProperty AddColumn(string name, Type type, int? maxLength = null)
+        {
+            IMutableProperty column = row.AddIndexerProperty(name, type);
+            column.IsNullable = false;
+            if (maxLength is not null)
+                column.SetMaxLength(maxLength);
+            return column;
+        }
     }
 
     private static (string, object)[] ValuesOf(string[] ids) => [.. ids.Select(static id => (Id, (object)id))];

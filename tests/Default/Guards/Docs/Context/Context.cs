@@ -24,6 +24,7 @@ public static class InScope
     public static NpgsqlConnection connection = null!;
     public static DbContextOptionsBuilder dbOptions = null!;
     public static ModelBuilder modelBuilder = null!;
+    public static ModelConfigurationBuilder configurationBuilder = null!;
     public static JsonSerializerOptions jsonOptions = null!;
     public static HttpClient client = null!;
     public static ShopContext shop = null!;
