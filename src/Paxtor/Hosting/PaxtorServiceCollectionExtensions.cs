@@ -171,10 +171,10 @@ public static class PaxtorServiceCollectionExtensions
     {
         if (configure is not null)
             services.Configure(name, configure);
-        if (services.Any(d => d.IsKeyedService && d.ServiceType == typeof(HostedNode) && Equals(d.ServiceKey, name)))
+        string? key = NodeLookup.KeyOf(name);
+        if (services.Any(d => d.ServiceType == typeof(HostedNode) && Equals(d.ServiceKey, key)))
             return services;
 
-        bool named = name.Length > 0;
         NodeNeed.RemovePlaceholders(services, name);
         NodeRegistration node = new(name, section);
         services.AddSingleton(node);
@@ -186,7 +186,7 @@ public static class PaxtorServiceCollectionExtensions
             .ValidateOnStart();
         services.AddSingleton<IPostConfigureOptions<PaxtorOptions>>(Settings);
         services.AddSingleton<IValidateOptions<PaxtorOptions>>(Settings);
-        services.AddKeyedSingleton(name, (s, _) =>
+        services.AddKeyedSingleton(key, (s, _) =>
         {
             PaxtorOptions options = s.GetRequiredService<IOptionsMonitor<PaxtorOptions>>().Get(name);
             if (!options.HealthChecks)
@@ -196,11 +196,7 @@ public static class PaxtorServiceCollectionExtensions
         });
         services.AddSingleton<IHostedService>(s => new NodeLifetime(Hosted(s)));
         RegistrationCheck.Add(services);
-        // The factory of a singleton gets the services outside of any scope.
-        services.TryAddSingleton(static s => new ScopeProcess.RootServices(s));
-        services.TryAddScoped<ScopeProcess>();
-        // Without a key, these are ordinary services.
-        string? key = named ? name : null;
+        ScopeProcess.AddTo(services);
         services.AddKeyedSingleton(key, (s, _) => Hosted(s).Node);
         services.AddKeyedTransient(key, (s, _) => Hosted(s).LocksFor(ScopeProcess.Find(s)));
         services.AddKeyedTransient(key, (s, _) => Hosted(s).ProcessesFor(ScopeProcess.Find(s)));
@@ -217,6 +213,6 @@ public static class PaxtorServiceCollectionExtensions
         HostSettings Settings(IServiceProvider provider) =>
             new(node, NodeRegistration.SectionsOf(provider), provider.GetService<IHostEnvironment>());
 
-        HostedNode Hosted(IServiceProvider provider) => provider.GetRequiredKeyedService<HostedNode>(name);
+        HostedNode Hosted(IServiceProvider provider) => provider.GetNode(name);
     }
 }

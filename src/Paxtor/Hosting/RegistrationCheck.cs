@@ -60,7 +60,7 @@ internal sealed partial class RegistrationCheck(IServiceCollection registered, I
 
     private void Report(string problem, bool isCertain = true)
     {
-        if (isCertain && Array.Exists(clusters, c => services.GetRequiredKeyedService<HostedNode>(c).Node.IsStrict))
+        if (isCertain && Array.Exists(clusters, c => services.GetNode(c).Node.IsStrict))
             throw new PaxtorConfigurationException(problem);
         LogUnused(GuardedLoggerFactory.Of(services.GetService<ILoggerFactory>()).CreateLogger("Paxtor.Node"), problem);
     }

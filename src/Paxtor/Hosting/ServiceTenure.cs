@@ -109,7 +109,7 @@ internal sealed class ServiceTenure(
         if (registration.State is not { } type || tenure.State is not { } owner)
             return [];
         owner.OnOver = () => ThreadPool.UnsafeQueueUserWorkItem(static t => t.RequestStop(), this, preferLocal: false);
-        HostedNode node = services.GetRequiredKeyedService<HostedNode>(registration.Cluster);
+        HostedNode node = services.GetNode(registration.Cluster);
         try
         {
             return [StateReader.For(type.GenericTypeArguments[0]).Open(owner, node.Node.ProcessRuntime.States)];

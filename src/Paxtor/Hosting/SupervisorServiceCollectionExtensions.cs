@@ -66,7 +66,7 @@ public static class SupervisorServiceCollectionExtensions
         services.AddSingleton<IHostedService>(s => new HostedSupervisor(
             name,
             make,
-            s.GetKeyedService<HostedNode>(cluster ?? "") ?? throw new NodeNeed(nameof(AddSupervisor), cluster).Error(),
+            s.FindNode(cluster ?? "") ?? throw new NodeNeed(nameof(AddSupervisor), cluster).Error(),
             s.GetService<IHostApplicationLifetime>(),
             GuardedLoggerFactory.Of(s.GetService<ILoggerFactory>()).CreateLogger("Paxtor.Processes")
         ));
