@@ -60,6 +60,8 @@
       href: guides/hosting.md
     - name: Web instances, workers and tools
       href: guides/roles.md
+    - name: Startup classes and other containers
+      href: guides/startup-class.md
     - name: Testing
       href: guides/testing.md
     - name: F#

@@ -25,12 +25,17 @@ public static class PaxtorEtcdServiceCollectionExtensions
         ArgumentNullException.ThrowIfNull(services);
         string node = name ?? Options.Options.DefaultName;
         new NodeNeed(nameof(UsePaxtorEtcd), node).AddTo(services);
-        services.AddOptions<PaxtorOptions>(node).Configure<IServiceProvider>((options, s) =>
-        {
-            IConfigurationSection section = options.Sources.Section ?? ApplicationConfiguration.SectionOf(s, node);
-            if (options.Sources.ConnectionKey is null)
-                options.UseEtcd(section.GetSection(ConnectionStringSyntax.Etcd));
-        });
+        services
+            .AddOptions<PaxtorOptions>(node)
+            .Configure<IServiceProvider>(
+                (options, s) =>
+                {
+                    IConfigurationSection section = options.Sources.Section
+                        ?? ApplicationConfiguration.SectionOf(s, node);
+                    if (options.Sources.ConnectionKey is null)
+                        options.UseEtcd(section.GetSection(ConnectionStringSyntax.Etcd));
+                }
+            );
         return services.AddSingleton(new SectionRequest(node));
     }
 }

@@ -27,7 +27,10 @@ internal sealed record EngineCall(string Node, Func<DatabaseChoice, Database>? A
         return _ => new EngineCall(name, choice => choice.Read(connectionString));
     }
 
-    public static Func<IServiceProvider, EngineCall> For(string name, Func<IServiceProvider, NpgsqlDataSource> dataSource)
+    public static Func<IServiceProvider, EngineCall> For(
+        string name,
+        Func<IServiceProvider, NpgsqlDataSource> dataSource
+    )
     {
         ArgumentNullException.ThrowIfNull(name);
         ArgumentNullException.ThrowIfNull(dataSource);
@@ -44,7 +47,11 @@ internal sealed record EngineCall(string Node, Func<DatabaseChoice, Database>? A
     }
 
     /// <summary>Registers a call. Without a builder's configuration, the node reads the registered one.</summary>
-    public static void AddTo(IServiceCollection services, Func<IServiceProvider, EngineCall> read, IConfiguration? configuration)
+    public static void AddTo(
+        IServiceCollection services,
+        Func<IServiceProvider, EngineCall> read,
+        IConfiguration? configuration
+    )
     {
         EnsureCreatedFilter.Shared.Hold();
         new NodeNeed("UsePaxtorPostgreSql", Cluster: null).AddTo(services);

@@ -39,8 +39,7 @@ public static class PaxtorPostgreSqlHostApplicationBuilderExtensions
     /// </param>
     /// <returns>The same builder.</returns>
     public static TBuilder UsePaxtorPostgreSql<TBuilder>(this TBuilder builder, string? connectionString)
-        where TBuilder : IHostApplicationBuilder =>
-        Use(builder, EngineCall.ForNodeOrDatabase(connectionString));
+        where TBuilder : IHostApplicationBuilder => Use(builder, EngineCall.ForNodeOrDatabase(connectionString));
 
     /// <summary>Uses the PostgreSQL database of a connection string for one of several nodes.</summary>
     /// <typeparam name="TBuilder">The type of the builder.</typeparam>

@@ -16,7 +16,8 @@ public static class PaxtorPostgreSqlServiceCollectionExtensions
     /// </summary>
     /// <param name="services">The service collection.</param>
     /// <returns>The same services.</returns>
-    public static IServiceCollection UsePaxtorPostgreSql(this IServiceCollection services) => Use(services, EngineCall.ForConfiguredDatabase());
+    public static IServiceCollection UsePaxtorPostgreSql(this IServiceCollection services) =>
+        Use(services, EngineCall.ForConfiguredDatabase());
 
     /// <summary>Uses the PostgreSQL database of a connection string instead of the embedded quorum.</summary>
     /// <param name="services">The service collection.</param>
@@ -25,14 +26,19 @@ public static class PaxtorPostgreSqlServiceCollectionExtensions
     /// name that was also given to <c>AddPaxtor</c> selects that node. If it is null or empty, the host does not start.
     /// </param>
     /// <returns>The same services.</returns>
-    public static IServiceCollection UsePaxtorPostgreSql(this IServiceCollection services, string? connectionString) => Use(services, EngineCall.ForNodeOrDatabase(connectionString));
+    public static IServiceCollection UsePaxtorPostgreSql(this IServiceCollection services, string? connectionString) =>
+        Use(services, EngineCall.ForNodeOrDatabase(connectionString));
 
     /// <summary>Uses the PostgreSQL database of a connection string for one of several nodes.</summary>
     /// <param name="services">The service collection.</param>
     /// <param name="name">The name given to <c>AddPaxtor</c>.</param>
     /// <param name="connectionString">See <see cref="PostgreSqlEngineOptions.ConnectionString"/>.</param>
     /// <returns>The same services.</returns>
-    public static IServiceCollection UsePaxtorPostgreSql(this IServiceCollection services, string name, string? connectionString) => Use(services, EngineCall.For(name, connectionString));
+    public static IServiceCollection UsePaxtorPostgreSql(
+        this IServiceCollection services,
+        string name,
+        string? connectionString
+    ) => Use(services, EngineCall.For(name, connectionString));
 
     /// <summary>Uses the PostgreSQL database of a data source instead of the embedded quorum.</summary>
     /// <param name="services">The service collection.</param>
@@ -50,7 +56,10 @@ public static class PaxtorPostgreSqlServiceCollectionExtensions
     /// Returns the data source, once, when the host starts. See <see cref="PostgreSqlEngineOptions.DataSource"/>.
     /// </param>
     /// <returns>The same services.</returns>
-    public static IServiceCollection UsePaxtorPostgreSql(this IServiceCollection services, Func<IServiceProvider, NpgsqlDataSource> dataSource) => services.UsePaxtorPostgreSql("", dataSource);
+    public static IServiceCollection UsePaxtorPostgreSql(
+        this IServiceCollection services,
+        Func<IServiceProvider, NpgsqlDataSource> dataSource
+    ) => services.UsePaxtorPostgreSql("", dataSource);
 
     /// <summary>Uses the PostgreSQL database of a data source for one of several nodes.</summary>
     /// <param name="services">The service collection.</param>
@@ -59,7 +68,11 @@ public static class PaxtorPostgreSqlServiceCollectionExtensions
     /// Returns the data source, once, when the host starts. See <see cref="PostgreSqlEngineOptions.DataSource"/>.
     /// </param>
     /// <returns>The same services.</returns>
-    public static IServiceCollection UsePaxtorPostgreSql(this IServiceCollection services, string name, Func<IServiceProvider, NpgsqlDataSource> dataSource) => Use(services, EngineCall.For(name, dataSource));
+    public static IServiceCollection UsePaxtorPostgreSql(
+        this IServiceCollection services,
+        string name,
+        Func<IServiceProvider, NpgsqlDataSource> dataSource
+    ) => Use(services, EngineCall.For(name, dataSource));
 
     private static IServiceCollection Use(IServiceCollection services, Func<IServiceProvider, EngineCall> read)
     {

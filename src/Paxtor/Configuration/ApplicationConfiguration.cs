@@ -28,7 +28,10 @@ internal static class ApplicationConfiguration
     {
         if (configuration is IConfigurationSection)
             return false;
-        HashSet<string> keys = new(configuration.GetChildren().Select(static c => c.Key), StringComparer.OrdinalIgnoreCase);
+        HashSet<string> keys = new(
+            configuration.GetChildren().Select(static c => c.Key),
+            StringComparer.OrdinalIgnoreCase
+        );
         if (keys.Overlaps(TypicalKeys))
             return true;
         return keys.Contains(PaxtorOptions.SectionName) && !keys.Overlaps(SettingNames.Of<PaxtorOptions>());

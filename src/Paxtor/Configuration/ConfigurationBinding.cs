@@ -19,7 +19,8 @@ internal sealed class ConfigurationBinding(
         configuration is IConfigurationSection own && own.Path.Equals(section.Path, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Reads only the section, without some of its settings. No engine learns of the section.</summary>
-    public void BindExcept(IReadOnlyList<string> settings, PaxtorOptions options) => Bind(configuration, options, settings);
+    public void BindExcept(IReadOnlyList<string> settings, PaxtorOptions options) =>
+        Bind(configuration, options, settings);
 
     public void Configure(PaxtorOptions options) => Configure(Options.DefaultName, options);
 

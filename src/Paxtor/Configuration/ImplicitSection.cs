@@ -101,7 +101,9 @@ internal sealed class ImplicitSection(IServiceProvider services) : IOptionsFacto
 
     /// <summary>Whether another call has passed this node's configuration, or this section for a named node.</summary>
     private bool IsBoundElsewhere() =>
-        callbacks.OfType<ConfigurationBinding>().Any(binding => binding.Name == Options.DefaultName || binding.Reads(section));
+        callbacks
+            .OfType<ConfigurationBinding>()
+            .Any(binding => binding.Name == Options.DefaultName || binding.Reads(section));
 
     private PaxtorOptions CreateAsBuilderDoes()
     {

@@ -19,7 +19,11 @@ internal static class SettingErrors
         if (sources.ConnectionError is not null)
             return [sources.ConnectionError];
 
-        List<string> errors = [.. ExplainUnknownKeys(sources.UnknownKeys, options, section, nodeSections), .. sources.Findings.Errors];
+        List<string> errors =
+        [
+            .. ExplainUnknownKeys(sources.UnknownKeys, options, section, nodeSections),
+            .. sources.Findings.Errors,
+        ];
         try
         {
             SettingsValidator.Validate(options).Security.Dispose();

@@ -155,7 +155,11 @@ public static class PaxtorServiceCollectionExtensions
         return Add(services, name, ApplicationConfiguration.PathOf(name), configure);
     }
 
-    private static void AddBinding(IServiceCollection services, string name, Func<IServiceProvider, IConfiguration> find) =>
+    private static void AddBinding(
+        IServiceCollection services,
+        string name,
+        Func<IServiceProvider, IConfiguration> find
+    ) =>
         services.AddSingleton<IConfigureOptions<PaxtorOptions>>(s => new ConfigurationBinding(
             name,
             find(s),
@@ -194,6 +198,9 @@ public static class PaxtorServiceCollectionExtensions
             ILoggerFactory loggers = s.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance;
             return new HostedNode(options, section, s.GetService<IHostEnvironment>(), loggers, s);
         });
+        // Job queues look for the default node under its empty name.
+        if (key is null)
+            services.AddKeyedSingleton(name, (s, _) => Hosted(s));
         services.AddSingleton<IHostedService>(s => new NodeLifetime(Hosted(s)));
         RegistrationCheck.Add(services);
         ScopeProcess.AddTo(services);

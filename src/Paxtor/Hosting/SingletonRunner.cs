@@ -36,8 +36,7 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
         log = GuardedLoggerFactory.Of(services.GetService<ILoggerFactory>()).CreateLogger("Paxtor.Singletons");
         work = new ServiceWork(registration, services.GetRequiredService<IServiceScopeFactory>(), log);
         // The node is made before this object, so that the container disposes it later.
-        hosted = services.FindNode(registration.Cluster)
-            ?? throw SingletonRules.NoNode(registration);
+        hosted = services.FindNode(registration.Cluster) ?? throw SingletonRules.NoNode(registration);
         if (!hosted.TakesWork)
             phaseWithoutElector = SingletonPhase.TakesNoWork;
         if (registration.Schedule is { } schedule)

@@ -110,7 +110,7 @@ internal static class ConstructorServices
             return "Use ProcessContext.Time.";
         if (hasServices || type == typeof(ILogger))
             return $"{Register(parameter)} If it is a start argument, mark it with [StartArgument].";
-        return "Mark it with [StartArgument] if it is one. Otherwise run the node in a host (AddPaxtor), and "
+        return "Mark it with [StartArgument] if it is one. Otherwise run the node in a host (builder.AddPaxtor()), and "
             + "register the service there.";
     }
 

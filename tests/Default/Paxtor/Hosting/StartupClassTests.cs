@@ -186,7 +186,9 @@ public sealed class StartupClassTests
         await host.StartAsync();
         await host
             .Services.GetRequiredService<TestLog>()
-            .UntilAsync("ignores the whole section Paxtor, because it could not start with it. Paxtor:SessionTimeToLive");
+            .UntilAsync(
+                "ignores the whole section Paxtor, because it could not start with it. Paxtor:SessionTimeToLive"
+            );
         await host.StopAsync();
     }
 
@@ -210,8 +212,14 @@ public sealed class StartupClassTests
     public void SectionThatAnotherCallHasSettled_IsNotRead()
     {
         (string, string)[] settings = [("Paxtor:Quorum", Voters), ("Paxtor:Zone", "z"), ("Own:Quorum", Voters)];
-        Assert.Equal("", Read(static (s, c) => s.AddPaxtor(c.GetSection("Own")).AddPaxtor(static _ => { }), settings).Zone);
-        Assert.Equal("", Read(static (s, c) => AddWithVoters(s.AddPaxtor("x", c.GetSection("Paxtor")), c), settings).Zone);
+        Assert.Equal(
+            "",
+            Read(static (s, c) => s.AddPaxtor(c.GetSection("Own")).AddPaxtor(static _ => { }), settings).Zone
+        );
+        Assert.Equal(
+            "",
+            Read(static (s, c) => AddWithVoters(s.AddPaxtor("x", c.GetSection("Paxtor")), c), settings).Zone
+        );
     }
 
     [Fact]

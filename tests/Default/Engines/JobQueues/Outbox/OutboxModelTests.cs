@@ -38,7 +38,8 @@ public sealed class OutboxModelTests
                 )
                 """,
                 """CREATE INDEX "IX_paxtor_outbox_id" ON shop.paxtor_outbox (id)""",
-                """CREATE INDEX "IX_paxtor_outbox_relayed_queue_sequence" ON shop.paxtor_outbox (relayed, queue, sequence)""",
+                """CREATE INDEX "IX_paxtor_outbox_relayed_queue_sequence" ON shop.paxtor_outbox """
+                    + "(relayed, queue, sequence)",
             ],
             ScriptOf<Plain>("PostgreSQL")
         );
@@ -76,11 +77,14 @@ public sealed class OutboxModelTests
         DbContextOptionsBuilder<TContext> options = new();
         _ = provider == "SQLite" ? options.UseSqlite() : options.UseNpgsql();
         using DbContext db = (DbContext)Activator.CreateInstance(typeof(TContext), options.Options)!;
-        string[] statements = db.Database.GenerateCreateScript().ReplaceLineEndings("\n").Split(';', StringSplitOptions.TrimEntries);
+        string[] statements = db
+            .Database.GenerateCreateScript()
+            .ReplaceLineEndings("\n")
+            .Split(';', StringSplitOptions.TrimEntries);
         return Array.FindAll(statements, static s => s.Contains("paxtor_outbox", StringComparison.Ordinal));
     }
 
-    /// <summary>Adds a column, and a filter that no row passes, as a library for tenants does without a tenant.</summary>
+    /// <summary>Adds a column, and a filter that no row passes, as for tenants while there is no current one.</summary>
     private static void Isolate(EntityTypeBuilder entity)
     {
         entity.Property<string>("TenantId");

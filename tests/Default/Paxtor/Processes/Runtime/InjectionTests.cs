@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Paxtor.Processes;
 using Paxtor.Tests.Hosting;
 
 namespace Paxtor.Tests.Processes;
@@ -64,6 +65,27 @@ public sealed class InjectionTests
         Assert.NotEqual(pid, await scope.ServiceProvider.GetRequiredService<Ledger>().OwnerAsync("other"));
         await host.StopAsync();
     }
+
+    /// <summary>The scoped probe stands for a container that builds a singleton's dependencies in a scope.</summary>
+    [Fact]
+    public async Task ContainerThatShowsTheScopeToSingletons_GivesServicesTheLocksOfTheNode()
+    {
+        HostApplicationBuilder builder = TestHost.Builder(TestHost.InMemory());
+        builder.AddPaxtor();
+        builder.Services.AddProcess<Teller>().AddScoped<Ledger>().AddScoped<ScopeProcess.SingletonProbe>();
+        using IHost host = builder.Build();
+        await host.StartAsync();
+        IProcesses processes = host.Services.GetRequiredService<IProcesses>();
+        Pid pid = await processes.StartAsync(ProcessSpec.For<Teller>()).WaitAsync(Wait.Limit);
+        Assert.NotEqual($"{pid}", await processes.Get<IClerk>(pid).OwnersAsync("k"));
+        await host.StopAsync();
+    }
+}
+
+[Process("teller")]
+public sealed class Teller(Ledger ledger) : IClerk
+{
+    public async Task<string> OwnersAsync(string key) => $"{await ledger.OwnerAsync(key)}";
 }
 
 [ProcessContract("injected")]
