@@ -7,7 +7,7 @@ using Paxtor.Hosting;
 
 namespace Paxtor.JobQueues;
 
-/// <summary>A queue of the application. Its <see cref="JobQueue"/> is a service keyed by its name.</summary>
+/// <summary>A queue of the application.</summary>
 internal sealed class QueueRegistration(string name, Type jobType, string cluster)
 {
     public string Name => name;
@@ -38,7 +38,7 @@ internal sealed class QueueRegistration(string name, Type jobType, string cluste
         queue = new QueueRegistration(name, typeof(TJob), cluster);
         services.AddSingleton(queue);
         services.AddOptions();
-        services.AddKeyedSingleton<JobQueue>(name, (s, _) =>
+        services.AddSingleton(s => new Instance(name, () =>
             new JobQueue<TJob>(
                 queue.NodeOf(s).Node,
                 name,
@@ -47,7 +47,7 @@ internal sealed class QueueRegistration(string name, Type jobType, string cluste
             {
                 Services = s,
             }
-        );
+        ));
         services.AddKeyedSingleton(name, (s, _) => (IJobQueue<TJob>)queue.Resolve(s));
         services.TryAddSingleton<IJobQueue<TJob>>(ResolveOnly<TJob>);
         services.TryAddKeyedSingleton(cluster.Length == 0 ? null : cluster, (s, _) =>
@@ -64,7 +64,8 @@ internal sealed class QueueRegistration(string name, Type jobType, string cluste
         return queue;
     }
 
-    public JobQueue Resolve(IServiceProvider services) => services.GetRequiredKeyedService<JobQueue>(name);
+    public JobQueue Resolve(IServiceProvider services) =>
+        services.GetServices<Instance>().First(instance => instance.Name == name).Queue;
 
     public void SetHandler<
         TJob,
@@ -121,7 +122,7 @@ internal sealed class QueueRegistration(string name, Type jobType, string cluste
     }
 
     public HostedNode NodeOf(IServiceProvider services) =>
-        services.GetKeyedService<HostedNode>(cluster)
+        services.FindNode(cluster)
         ?? throw new PaxtorConfigurationException(new NodeNeed($"AddJobQueue(\"{name}\")", cluster).Problem);
 
     private QueueMonitor CreateMonitor(IServiceProvider services)
@@ -141,4 +142,14 @@ internal sealed class QueueRegistration(string name, Type jobType, string cluste
 
     private InvalidOperationException Conflict(string what) =>
         new($"The queue '{name}' was already added with another {what}. Give each queue its own name.");
+
+    /// <summary>A queue in one container. It is no keyed service, since not every container has those.</summary>
+    private sealed class Instance(string name, Func<JobQueue> create)
+    {
+        private readonly Lazy<JobQueue> queue = new(create);
+
+        public string Name => name;
+
+        public JobQueue Queue => queue.Value;
+    }
 }

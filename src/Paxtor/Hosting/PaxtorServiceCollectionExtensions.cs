@@ -198,9 +198,6 @@ public static class PaxtorServiceCollectionExtensions
             ILoggerFactory loggers = s.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance;
             return new HostedNode(options, section, s.GetService<IHostEnvironment>(), loggers, s);
         });
-        // Job queues look for the default node under its empty name.
-        if (key is null)
-            services.AddKeyedSingleton(name, (s, _) => Hosted(s));
         services.AddSingleton<IHostedService>(s => new NodeLifetime(Hosted(s)));
         RegistrationCheck.Add(services);
         ScopeProcess.AddTo(services);

@@ -232,6 +232,14 @@ public sealed class StartupClassTests
         Assert.Contains("services.AddPaxtor()", error.Message, StringComparison.Ordinal);
     }
 
+    /// <summary>Not every container supports them.</summary>
+    [Fact]
+    public void DefaultNode_HasNoKeyedService()
+    {
+        IServiceCollection services = new ServiceCollection().AddProcess<Seeded>().AddPaxtor();
+        Assert.DoesNotContain(services, static service => service.IsKeyedService);
+    }
+
     private static void AddWithVoters(IServiceCollection services, IConfiguration configuration) =>
         services.AddPaxtor(static o => o.Quorum.Add(Voters));
 
