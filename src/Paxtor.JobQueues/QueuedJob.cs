@@ -1,3 +1,4 @@
+using Paxtor.Processes;
 using Paxtor.Store;
 
 namespace Paxtor.JobQueues;
@@ -74,6 +75,22 @@ public sealed record QueuedJob
     /// </remarks>
     public string? Error { get; init; }
 
+    /// <summary>The latest result of a recurring job; null if it has not run, or that is unknown.</summary>
+    internal LastRun? LastRun { get; init; }
+
+    /// <summary>The request context of its enqueue; empty if it had none, or that is unknown.</summary>
+    /// <remarks>It is decoded here, so that a malformed one does not keep the job from being listed.</remarks>
+    internal IReadOnlyDictionary<string, string> Context =>
+        (EncodedContext is null or [] ? CallContext.Empty : CallContext.Read(EncodedContext)).Values;
+
+    private byte[]? EncodedContext { get; init; }
+
+    /// <exception cref="ArgumentOutOfRangeException">It is no state.</exception>
+    internal static JobStage StageOf(QueuedJobState state) =>
+        Enum.IsDefined(state)
+            ? (JobStage)state
+            : throw new ArgumentOutOfRangeException(nameof(state), $"{state} is not a {nameof(QueuedJobState)}.");
+
     internal static QueuedJob Of(StoredJob job) =>
         new()
         {
@@ -90,5 +107,7 @@ public sealed record QueuedJob
             IsStopping = job.Stop != JobStop.None,
             IsFailing = job.IsFailing,
             Error = job.Error.Length == 0 ? null : job.Error,
+            LastRun = job.LastRun,
+            EncodedContext = job.Context is [] ? null : job.Context,
         };
 }

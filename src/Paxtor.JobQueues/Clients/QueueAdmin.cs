@@ -36,9 +36,7 @@ internal sealed class QueueAdmin(NodeQueues queues) : IJobQueues
     )
     {
         NodeQueues.CheckName(queue);
-        if (!Enum.IsDefined(state))
-            throw new ArgumentOutOfRangeException(nameof(state), $"{state} is not a {nameof(QueuedJobState)}.");
-        JobStage stage = (JobStage)state;
+        JobStage stage = QueuedJob.StageOf(state);
         StoreKey index = new QueueKeys(queue).Index(stage);
         await foreach (StoredJob job in ReadIndexAsync(queue, index, cancellationToken).ConfigureAwait(false))
         {

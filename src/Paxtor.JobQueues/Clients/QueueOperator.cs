@@ -1,3 +1,5 @@
+using Paxtor.Coordination;
+
 namespace Paxtor.JobQueues;
 
 /// <summary>Changes a queue for a user of the command or the dashboard, and records that in the audit log.</summary>
@@ -31,6 +33,35 @@ internal sealed class QueueOperator(PaxtorNode node, JobQueueInfo queue, string 
     /// <summary>Returns the number of jobs that were deleted.</summary>
     public Task<int> DeleteFailedAsync(CancellationToken stop) =>
         AuditAsync("delete the failed jobs in", () => ChangeFailedAsync(static (_, _) => null, stop), stop);
+
+    /// <summary>Deletes the jobs of a state, or those of them that have a key. Recurring jobs stay.</summary>
+    public async Task<DeletedJobs> DeleteAllAsync(QueuedJobState state, string? key, CancellationToken stop)
+    {
+        JobSelection selection = await SelectAsync([state], key, stop).ConfigureAwait(false);
+        return await DeleteAllAsync(selection, stop).ConfigureAwait(false);
+    }
+
+    /// <summary>Selects the jobs that exist now, so that none that arrives during a prompt is deleted.</summary>
+    public async Task<JobSelection> SelectAsync(IEnumerable<QueuedJobState> states, string? key, CancellationToken stop)
+    {
+        if (key is not null)
+            NewJob.CheckText(key, "key", nameof(key));
+        QueuedJobState[] distinct = [.. states.Distinct().OrderBy(QueuedJob.StageOf)];
+        TransactionResult read = await NodeQueues
+            .Of(node)
+            .ReadAsync(queue.Name, static store => store.ReadAsync(Operation.Get(store.Keys.Queue)), stop)
+            .ConfigureAwait(false);
+        return new JobSelection(distinct, key, read.Revision);
+    }
+
+    /// <summary>Deletes the selected jobs, except recurring ones.</summary>
+    public Task<DeletedJobs> DeleteAllAsync(JobSelection selection, CancellationToken stop)
+    {
+        return AuditAsync($"delete the {selection.Describe()} in", DeleteAsync, stop);
+
+        Task<DeletedJobs> DeleteAsync() =>
+            NodeQueues.Of(node).ChangeAsync(queue.Name, c => new JobDeletion(c, selection, stop).RunAsync(), stop);
+    }
 
     public Task SetPausedAsync(bool isPaused, CancellationToken stop)
     {

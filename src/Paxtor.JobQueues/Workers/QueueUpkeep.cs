@@ -20,7 +20,7 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
     private readonly LoopAutoResetEvent wake = new(queue.Loop);
     private readonly IndexSweep scheduled = new(queue, workers.Writer, JobStage.Scheduled, JobTransitions.Elapse);
     private readonly JobExpiry expiry = new(queue, workers.Writer, keepFailed);
-    private readonly FailingIndexRepair failingIndex = new(queue);
+    private readonly IndexRepair indexRepair = new(queue);
     private IWatch? watch;
     private bool isStopped;
 
@@ -112,6 +112,7 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
     private async ValueTask RunAsync()
     {
         using IDisposable members = queue.Node.Members!.Observe(InspectSoon);
+        using IDisposable repairs = queue.Node.Members.Observe(indexRepair.OnMembersChanged);
         RetryBackoff backoff = new(queue.Loop.Random);
         while (!isStopped)
         {
@@ -196,8 +197,7 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
         if (rank != 0)
             return;
         expiry.Begin();
-        if (summary.Info.Failing > 0)
-            await failingIndex.CheckNextPageAsync().ConfigureAwait(false);
+        await indexRepair.StepAsync(hasFailingEntries: summary.Info.Failing > 0).ConfigureAwait(false);
     }
 
     /// <summary>

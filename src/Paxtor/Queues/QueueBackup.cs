@@ -1,6 +1,4 @@
-using System.Text;
 using Paxtor.Coordination;
-using Paxtor.Foundation.Wire;
 
 namespace Paxtor.JobQueues;
 
@@ -27,7 +25,7 @@ internal static class QueueBackup
             List<StoredJob> jobs = [];
             foreach (KeyValue record in queue)
             {
-                StoredJob? job = Read(keys, record);
+                StoredJob? job = keys.ReadJob(record);
                 if (job is null)
                     result.Add(record);
                 else
@@ -88,19 +86,5 @@ internal static class QueueBackup
         if (!isFirst)
             return job with { Stage = JobStage.Blocked, IsAdmitted = false };
         return job.IsAdmitted ? job : job with { Stage = JobStage.Ready, IsAdmitted = true };
-    }
-
-    private static StoredJob? Read(QueueKeys keys, KeyValue record)
-    {
-        if (!record.Key.Span.StartsWith(keys.Jobs.Span))
-            return null;
-        try
-        {
-            return StoredJob.Decode(Encoding.UTF8.GetString(record.Key.Span[keys.Jobs.Length..]), record.Value.Span);
-        }
-        catch (WireFormatException)
-        {
-            return null; // The backup keeps the record as it is. No node could run it.
-        }
     }
 }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Wire;
 
 namespace Paxtor.JobQueues;
 
@@ -14,7 +15,8 @@ namespace Paxtor.JobQueues;
 /// paxtor/wake/q/NAME/STAGE/ AT ORDER ID         the index of each stage but "running"; see EntryValueOf
 ///                   /running/ LEASE WORKER      the same; its revision is the attempt's fencing token
 ///                   /line/KEY 0xFF PLACE ORDER ID   the same, for the blocked jobs of a key
-///                   /failing/ID                 the same, for StoredJob.IsFailing; 8f85121c does not maintain it
+///                   /recurring/ID               the same, for recurring jobs; see HintsOf
+///                   /failing/ID                 the same, for StoredJob.IsFailing; see HintsOf
 ///                   /gate/KEY                   AdmittedCount, while the key has admitted jobs
 ///                   /count/ NUMBER              QueueCounts, in one of several counters
 ///                   /relayed                    rewritten whenever keys under from/ are deleted
@@ -44,6 +46,7 @@ internal sealed class QueueKeys
         Jobs = WellKnownKeys.QueuedJobPrefix.Append($"{name}/job/");
         // Before the jobs, so a backup that has read a receipt also reads its job.
         Receipts = WellKnownKeys.QueuedJobPrefix.Append($"{name}/from/");
+        Recurring = indexes.Append("recurring/");
         Failing = indexes.Append("failing/");
         Relayed = indexes.Append("relayed");
         Counts = indexes.Append("count/");
@@ -67,6 +70,8 @@ internal sealed class QueueKeys
     public StoreKey Jobs { get; }
 
     public StoreKey Receipts { get; }
+
+    public StoreKey Recurring { get; }
 
     public StoreKey Failing { get; }
 
@@ -153,7 +158,30 @@ internal sealed class QueueKeys
 
     /// <summary>Returns the index entries of a job, that of its stage first.</summary>
     public StoreKey[] EntriesOf(StoredJob job) =>
-        job.IsFailing ? [.. StageEntriesOf(job), Failing.Append(job.Id)] : StageEntriesOf(job);
+        job.Recurrence is null ? StageEntriesOf(job) : [.. StageEntriesOf(job), .. HintsOf(job)];
+
+    /// <summary>Returns those of a job's index entries that 8f85121c does not maintain, and workers repair.</summary>
+    public StoreKey[] HintsOf(StoredJob job)
+    {
+        if (job.Recurrence is null)
+            return [];
+        return job.IsFailing ? [Recurring.Append(job.Id), Failing.Append(job.Id)] : [Recurring.Append(job.Id)];
+    }
+
+    /// <summary>Returns the job of a record, or null if it is none of this queue's jobs, or is malformed.</summary>
+    public StoredJob? ReadJob(KeyValue record)
+    {
+        if (!record.Key.Span.StartsWith(Jobs.Span))
+            return null;
+        try
+        {
+            return StoredJob.Decode(Encoding.UTF8.GetString(record.Key.Span[Jobs.Length..]), record.Value.Span);
+        }
+        catch (WireFormatException)
+        {
+            return null; // No node could run it, and one that tries logs that.
+        }
+    }
 
     private StoreKey[] StageEntriesOf(StoredJob job)
     {

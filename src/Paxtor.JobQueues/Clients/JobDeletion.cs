@@ -1,0 +1,92 @@
+using Paxtor.Coordination;
+
+namespace Paxtor.JobQueues;
+
+/// <summary>The jobs that an operator deletes at once.</summary>
+/// <param name="States">Their states.</param>
+/// <param name="Key">Their key; null for all jobs.</param>
+/// <param name="Revision">The store's revision when they were selected. Jobs that are enqueued later stay.</param>
+internal sealed record JobSelection(IReadOnlyList<QueuedJobState> States, string? Key, long Revision)
+{
+    /// <summary>Returns, for example, <c>blocked and ready jobs with the key "acme"</c>.</summary>
+    public string Describe()
+    {
+        string[] words = [.. States.Select(static state => state.ToString().ToLowerInvariant())];
+        string states = words.Length == 1 ? words[0] : $"{string.Join(", ", words[..^1])} and {words[^1]}";
+        // As a LockKey, the key is quoted and escaped, so it cannot pass for the rest of a message.
+        return Key is null ? $"{states} jobs" : $"{states} jobs with the key {(LockKey)Key}";
+    }
+}
+
+/// <summary>The outcome of deleting a <see cref="JobSelection"/>.</summary>
+/// <param name="Count">The jobs that were deleted, including running ones whose handlers have yet to return.</param>
+/// <param name="RecurringKept">The recurring jobs that were selected, and keep their schedules.</param>
+internal sealed record DeletedJobs(int Count, int RecurringKept);
+
+/// <summary>Deletes the jobs of a selection. On the loop.</summary>
+internal sealed class JobDeletion(QueueClient client, JobSelection selection, CancellationToken stop)
+{
+    private readonly HashSet<string> recurring = new(StringComparer.Ordinal);
+    private int deleted;
+
+    private QueueStore Queue => client.Queue;
+
+    public async ValueTask<DeletedJobs> RunAsync()
+    {
+        // In the order of a job's life, since deleting a key's scheduled or ready job makes a blocked one ready.
+        foreach (QueuedJobState state in selection.States.Order())
+        {
+            // Workers take the earliest jobs, and would win each race for those. Backwards, the scan also ends however
+            // fast new jobs arrive.
+            JobScan scan = new(Queue, new JobCursor((JobStage)state, []), selection.Key, isBackwards: true);
+            while (!scan.IsDone)
+            {
+                stop.ThrowIfCancellationRequested();
+                await DeleteAsync(await scan.StepAsync().ConfigureAwait(false)).ConfigureAwait(false);
+            }
+        }
+
+        return new DeletedJobs(deleted, recurring.Count);
+    }
+
+    /// <summary>A recurring job that has failed has no further due time.</summary>
+    private static bool HasSchedule(StoredJob job) =>
+        job.Stage != JobStage.Failed && (job.Recurrence ?? job.Successor?.Recurrence) is not null;
+
+    private async ValueTask DeleteAsync(List<(KeyValue Entry, StoredJob Job)> found)
+    {
+        HashSet<string> later = await FindLaterAsync(found).ConfigureAwait(false);
+        List<ValueTask<bool>> changes = [];
+        foreach ((_, StoredJob job) in found.Where(one => !later.Contains(one.Job.Id)))
+        {
+            if (HasSchedule(job))
+                recurring.Add(job.Id);
+            else
+                changes.Add(client.ChangeAsync(job.Id, (now, _) => DeleteIfSelected(now, job.Enqueued), stop));
+        }
+
+        foreach (ValueTask<bool> change in changes)
+            deleted += await change.ConfigureAwait(false) ? 1 : 0;
+    }
+
+    /// <summary>Returns the ids of the jobs that were enqueued after the selection. Clocks could not tell.</summary>
+    private async ValueTask<HashSet<string>> FindLaterAsync(List<(KeyValue Entry, StoredJob Job)> found)
+    {
+        string[] changed = [.. found.Where(f => f.Entry.ModRevision > selection.Revision).Select(static f => f.Job.Id)];
+        var records = await Queue
+            .ReadEachAsync(changed.Select(id => Operation.Get(Queue.Keys.Job(id))))
+            .ConfigureAwait(false);
+        return [.. changed.Where((_, i) => records[i].Items.Any(r => r.CreateRevision > selection.Revision))];
+    }
+
+    /// <summary>The job may have been started or replaced since it was read.</summary>
+    private StoredJob? DeleteIfSelected(StoredJob? job, long enqueued)
+    {
+        bool isSelected =
+            job?.Enqueued == enqueued
+            && selection.States.Contains((QueuedJobState)job.Stage)
+            && job.Stop != JobStop.Delete
+            && !HasSchedule(job);
+        return isSelected ? JobTransitions.Delete(job) : job;
+    }
+}

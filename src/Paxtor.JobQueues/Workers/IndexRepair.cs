@@ -1,0 +1,99 @@
+using Paxtor.Coordination;
+using Paxtor.Store;
+
+namespace Paxtor.JobQueues;
+
+/// <summary>Repairs the indexes of recurring and of failing jobs, a page at a time. On the loop.</summary>
+/// <remarks>
+/// A node of 8f85121c neither adds nor removes their entries. Nodes do not know each other's releases, but such a node
+/// leaves the cluster in the end, so each change of the members is followed by a round through all of the queue's jobs.
+/// </remarks>
+internal sealed class IndexRepair(QueueStore queue)
+{
+    private const int EntriesPerPage = 100;
+    private const int RecordsPerPage = 2_000;
+
+    // What is yet to be checked in each range; null for nothing.
+    private KeyRange? failing;
+    private KeyRange? recurring;
+    private KeyRange? records;
+
+    private bool needsRound = true;
+
+    public void OnMembersChanged() => needsRound = true;
+
+    /// <param name="hasFailingEntries">Those are counted for alerts, so they are checked all the time.</param>
+    public async ValueTask StepAsync(bool hasFailingEntries)
+    {
+        if (hasFailingEntries)
+            failing = await RemoveStaleAsync(failing ?? KeyRange.Prefix(queue.Keys.Failing)).ConfigureAwait(false);
+
+        if (needsRound && recurring is null && records is null)
+        {
+            needsRound = false;
+            recurring = KeyRange.Prefix(queue.Keys.Recurring);
+            records = KeyRange.Prefix(queue.Keys.Jobs);
+        }
+
+        if (recurring is not null)
+            recurring = await RemoveStaleAsync(recurring.Value).ConfigureAwait(false);
+        if (records is not null)
+            records = await AddMissingAsync(records.Value).ConfigureAwait(false);
+    }
+
+    /// <summary>Checks the first page of an index, and returns the rest.</summary>
+    private async ValueTask<KeyRange?> RemoveStaleAsync(KeyRange entries)
+    {
+        StorePage page = await StorePage.ReadAsync(queue.Store, entries, EntriesPerPage).ConfigureAwait(false);
+        JobVersion[] jobs = await queue.ReadJobsAsync([.. page.Items.Select(QueueKeys.IdOf)]).ConfigureAwait(false);
+        List<Repair> repairs = [];
+        foreach ((KeyValue entry, JobVersion version) in page.Items.Zip(jobs))
+        {
+            if (version.Job is null || !queue.Keys.HintsOf(version.Job).Contains(entry.Key))
+                repairs.Add(new Repair(QueueKeys.IdOf(entry), version.Revision, Operation.Delete(entry.Key)));
+        }
+
+        await CommitAsync(repairs).ConfigureAwait(false);
+        return page.Rest;
+    }
+
+    /// <summary>Checks the first page of the jobs' records, and returns the rest.</summary>
+    private async ValueTask<KeyRange?> AddMissingAsync(KeyRange jobs)
+    {
+        StorePage page = await StorePage.ReadAsync(queue.Store, jobs, RecordsPerPage).ConfigureAwait(false);
+        List<Repair> needed = [];
+        foreach (KeyValue record in page.Items)
+        {
+            StoredJob? job = queue.Keys.ReadJob(record);
+            if (job is null)
+                continue;
+            foreach (StoreKey entry in queue.Keys.HintsOf(job))
+                needed.Add(new Repair(job.Id, record.ModRevision, Operation.Put(entry, QueueKeys.EntryValueOf(job))));
+        }
+
+        var stored = await queue
+            .ReadEachAsync(needed.Select(static repair => Operation.Get(repair.Change.Range)))
+            .ConfigureAwait(false);
+        await CommitAsync(needed.Where((_, i) => stored[i].Items.Length == 0)).ConfigureAwait(false);
+        return page.Rest;
+    }
+
+    private async ValueTask CommitAsync(IEnumerable<Repair> repairs)
+    {
+        foreach (Repair[] some in repairs.Chunk(EntriesPerPage))
+        {
+            List<ValueTask<TransactionResult>> commits = [.. some.Select(Commit)];
+            foreach (ValueTask<TransactionResult> commit in commits)
+                await commit.ConfigureAwait(false);
+        }
+
+        ValueTask<TransactionResult> Commit(Repair repair)
+        {
+            Compare isUnchanged = Compare.ModIs(queue.Keys.Job(repair.Id), repair.Revision);
+            return queue.Store.CommitAsync(new Transaction([isUnchanged], [repair.Change], []));
+        }
+    }
+
+    /// <summary>The change of an entry, which is right while the record of its job has a revision.</summary>
+    private readonly record struct Repair(string Id, long Revision, Operation Change);
+}

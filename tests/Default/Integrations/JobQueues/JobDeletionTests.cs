@@ -1,0 +1,82 @@
+namespace Paxtor.JobQueues.Tests;
+
+/// <summary>An operator deletes all jobs of some states.</summary>
+public sealed class JobDeletionTests : QueueCluster
+{
+    private static readonly Schedule Yearly = Schedule.Cron("0 0 1 1 *");
+
+    [Fact]
+    public async Task ReadyAndBlockedJobs_AreAllDeleted_AndTheirKeysAreFree()
+    {
+        await Task.WhenAll(Enumerable.Range(0, 1_300).Select(i => AddAsync($"{i}", $"key {i % 7}")));
+        QueueOperator ada = await OperatorAsync();
+
+        JobSelection all = await ada.SelectAsync([QueuedJobState.Ready, QueuedJobState.Blocked], null, default);
+
+        Assert.Equal(new DeletedJobs(1_300, 0), await ada.DeleteAllAsync(all, default));
+        Assert.Equal(new JobQueueInfo { Name = Name }, await InfoAsync());
+        await AddAsync("next", "key 0");
+        Assert.Equal(QueuedJobState.Ready, (await JobAsync("next")).State);
+    }
+
+    [Fact]
+    public async Task OtherKeysAndStates_Stay()
+    {
+        await AddAsync("wrong", "acme");
+        await AddAsync("blocked", "acme");
+        await AddAsync("other", "acme2");
+        await AddAsync("acme");
+        QueueOperator ada = await OperatorAsync();
+
+        Assert.Equal(new DeletedJobs(1, 0), await ada.DeleteAllAsync(QueuedJobState.Ready, "acme", default));
+
+        Assert.Null(await JobAsync("wrong"));
+        Assert.Equal(3, (await InfoAsync()).Ready);
+    }
+
+    [Fact]
+    public async Task RecurringJobs_KeepTheirSchedules_InEveryState()
+    {
+        await AddAsync("once", schedule: Schedule.In(Hour));
+        await AddAsync("scheduled", schedule: Yearly);
+        await AddAsync("ready", schedule: Yearly);
+        await Queues.RetryAsync(Name, "ready");
+        QueueOperator ada = await OperatorAsync();
+
+        JobSelection all = await ada.SelectAsync(Enum.GetValues<QueuedJobState>(), null, default);
+
+        Assert.Equal(new DeletedJobs(1, 2), await ada.DeleteAllAsync(all, default));
+        Assert.Null(await JobAsync("once"));
+    }
+
+    [Fact]
+    public async Task JobThatArrivesAfterTheSelection_Stays_ButNotOneThatOnlyChangesItsState()
+    {
+        await AddAsync("moved", schedule: Schedule.In(Hour));
+        QueueOperator ada = await OperatorAsync();
+        JobSelection confirmed = await ada.SelectAsync([QueuedJobState.Ready], null, default);
+        await Queues.RetryAsync(Name, "moved");
+        await AddAsync("later");
+
+        Assert.Equal(new DeletedJobs(1, 0), await ada.DeleteAllAsync(confirmed, default));
+        Assert.NotNull(await JobAsync("later"));
+    }
+
+    [Fact]
+    public async Task RunningJob_IsToldToStop_AndCountedOnce()
+    {
+        await StartAsync();
+        await AddAsync("a");
+        Run run = await NextAsync("a");
+        QueueOperator ada = await OperatorAsync();
+
+        Assert.Equal(1, (await ada.DeleteAllAsync(QueuedJobState.Running, null, default)).Count);
+        Assert.Equal(0, (await ada.DeleteAllAsync(QueuedJobState.Running, null, default)).Count);
+
+        await run.CancelledAsync();
+        run.Return();
+        await UntilAsync("a", null);
+    }
+
+    private async Task<QueueOperator> OperatorAsync() => new(Client, await InfoAsync(), "ada");
+}
