@@ -11,12 +11,13 @@ namespace Paxtor.JobQueues;
 internal sealed class IndexRepair(QueueStore queue)
 {
     private const int EntriesPerPage = 100;
-    private const int RecordsPerPage = 2_000;
+    private const int RecordsPerPage = 1_000;
 
     // What is yet to be checked in each range; null for nothing.
     private KeyRange? failing;
     private KeyRange? recurring;
-    private KeyRange? records;
+    private KeyRange? recordsFromLetters;
+    private KeyRange? recordsBeforeLetters;
 
     private bool needsRound = true;
 
@@ -28,17 +29,22 @@ internal sealed class IndexRepair(QueueStore queue)
         if (hasFailingEntries)
             failing = await RemoveStaleAsync(failing ?? KeyRange.Prefix(queue.Keys.Failing)).ConfigureAwait(false);
 
-        if (needsRound && recurring is null && records is null)
+        if (needsRound && (recurring ?? recordsFromLetters ?? recordsBeforeLetters) is null)
         {
             needsRound = false;
             recurring = KeyRange.Prefix(queue.Keys.Recurring);
-            records = KeyRange.Prefix(queue.Keys.Jobs);
+            // Generated ids begin with a digit, so most recurring jobs are found without reading a backlog first.
+            StoreKey letters = queue.Keys.Job("A");
+            recordsFromLetters = KeyRange.Between(letters, KeyRange.Prefix(queue.Keys.Jobs).End);
+            recordsBeforeLetters = KeyRange.Between(queue.Keys.Jobs, letters);
         }
 
         if (recurring is not null)
             recurring = await RemoveStaleAsync(recurring.Value).ConfigureAwait(false);
-        if (records is not null)
-            records = await AddMissingAsync(records.Value).ConfigureAwait(false);
+        if (recordsFromLetters is not null)
+            recordsFromLetters = await AddMissingAsync(recordsFromLetters.Value).ConfigureAwait(false);
+        if (recordsBeforeLetters is not null)
+            recordsBeforeLetters = await AddMissingAsync(recordsBeforeLetters.Value).ConfigureAwait(false);
     }
 
     /// <summary>Checks the first page of an index, and returns the rest.</summary>

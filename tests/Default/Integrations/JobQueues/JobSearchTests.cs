@@ -140,28 +140,30 @@ public sealed class JobSearchTests : QueueCluster
         Assert.Equal(ids, await RecurringAsync(count));
     }
 
-    [Fact]
-    public async Task WhatAnOlderNodeHasLeftBehind_IsRepairedWhenItLeaves()
+    [Theory]
+    [InlineData("ready")]
+    [InlineData("1st of the month")]
+    public async Task WhatAnOlderNodeHasLeftBehind_IsRepairedWhenItLeaves(string id)
     {
         await Queues.PauseAsync(Name);
-        await AddAsync("ready", schedule: Yearly);
-        await Queues.RetryAsync(Name, "ready");
+        await AddAsync(id, schedule: Yearly);
+        await Queues.RetryAsync(Name, id);
         QueueKeys keys = new(Name);
         Operation[] damage =
         [
-            Operation.Delete(keys.Recurring.Append("ready")),
+            Operation.Delete(keys.Recurring.Append(id)),
             Operation.Put(keys.Recurring.Append("deleted"), "deleted"u8.ToArray()),
         ];
         await CommitAsync(damage);
         Assert.Empty(await RecurringAsync(50));
         await StartAsync();
-        await Wait.UntilAsync(async () => await IndexedAsync() is ["ready"]);
+        await Wait.UntilAsync(async () => (await IndexedAsync()).SequenceEqual([id]));
 
         await using (await Cluster.StartNodeAsync("older", o => o.Patient(), Log))
             await CommitAsync(damage);
 
-        await Wait.UntilAsync(async () => await IndexedAsync() is ["ready"]);
-        Assert.Equal(["ready"], await RecurringAsync(50));
+        await Wait.UntilAsync(async () => (await IndexedAsync()).SequenceEqual([id]));
+        Assert.Equal([id], await RecurringAsync(50));
     }
 
     private static IEnumerable<string> IdsOf(List<JobPage> pages) =>
