@@ -85,6 +85,9 @@ public sealed record QueuedJob
 
     private byte[]? EncodedContext { get; init; }
 
+    /// <summary>Returns it without its arguments and context, for a long list.</summary>
+    internal QueuedJob WithoutContents() => this with { Arguments = default, EncodedContext = null };
+
     /// <exception cref="ArgumentOutOfRangeException">It is no state.</exception>
     internal static JobStage StageOf(QueuedJobState state) =>
         Enum.IsDefined(state)

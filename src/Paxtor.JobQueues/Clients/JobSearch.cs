@@ -35,6 +35,9 @@ internal sealed class JobSearch(PaxtorNode node, string queue)
         JobStage.Completed,
     ];
 
+    /// <summary>For the command, whose released order of completed jobs must stay.</summary>
+    public bool ListsCompletedEarliestFirst { get; init; }
+
     /// <summary>Lists failed and completed jobs newest first, and others earliest first.</summary>
     /// <param name="state">Null for all: failed, running, ready, blocked, scheduled, and then completed jobs.</param>
     /// <param name="key">The jobs' <see cref="QueuedJob.Key"/>; null for all jobs.</param>
@@ -73,7 +76,10 @@ internal sealed class JobSearch(PaxtorNode node, string queue)
         ArgumentOutOfRangeException.ThrowIfGreaterThan(count, MaxCount);
     }
 
-    private static async ValueTask<JobPage> ScanAsync(
+    private bool IsNewestFirst(JobStage stage) =>
+        stage == JobStage.Failed || (stage == JobStage.Completed && !ListsCompletedEarliestFirst);
+
+    private async ValueTask<JobPage> ScanAsync(
         QueueStore store,
         JobStage[] stages,
         JobCursor from,
@@ -87,7 +93,7 @@ internal sealed class JobSearch(PaxtorNode node, string queue)
         foreach (JobStage stage in stages.SkipWhile(stage => stage != from.Stage))
         {
             JobCursor start = stage == from.Stage ? from : new JobCursor(stage, []);
-            JobScan scan = new(store, start, key, isBackwards: stage is JobStage.Failed or JobStage.Completed);
+            JobScan scan = new(store, start, key, isBackwards: IsNewestFirst(stage));
             while (!scan.IsDone)
             {
                 if (steps++ == MaxSteps)

@@ -14,6 +14,20 @@ internal static class QueueArguments
             Arity = arity,
         };
 
+    public static Option<string?> Key(string description)
+    {
+        Option<string?> key = new("--key") { Description = description, HelpName = "key" };
+        key.Validators.Add(static result =>
+        {
+            if (result.Tokens is [{ Value.Length: (0 or > NewJob.MaxTextChars) and int length }])
+                result.AddError($"--key has {length} characters; expected 1 to {NewJob.MaxTextChars}.");
+        });
+        return key;
+    }
+
+    /// <summary>The inverse of <see cref="QueuesView.Word"/>.</summary>
+    public static QueuedJobState StateOf(string word) => Enum.Parse<QueuedJobState>(word, ignoreCase: true);
+
     /// <summary>Gives a command the queue as its first argument, and an action for a queue that exists.</summary>
     public static Command Set(Command command, Func<ClientCall, JobQueueInfo, Task> action)
     {

@@ -34,10 +34,14 @@ internal static class QueueChangeCommands
         """;
 
     private const string DeleteDescription = """
-        Deletes a job and its schedule.
+        Deletes a job and its schedule, or all jobs in some states.
 
-        A running job's token is cancelled, and it stays running until its handler returns. With --all-failed, the
-        command asks for confirmation.
+        A running job's token is cancelled, and it stays running until its handler returns. With --all-failed or
+        --state, the command asks for confirmation.
+
+        --state keeps recurring jobs, and those that are enqueued after the command has started. Deleting a key's ready
+        job makes its next blocked job ready, so pass --state blocked,ready to delete all that are due. Pause the queue
+        first, or its workers continue to start them meanwhile.
         """;
 
     private const string PauseDescription = """
@@ -58,7 +62,13 @@ internal static class QueueChangeCommands
     private static Command CreateRetry()
     {
         Command command = new("retry", RetryDescription + JobExitCodes);
-        (Argument<string> id, Option<bool> allFailed) = AddIdOrAllFailed(command);
+        (Argument<string> id, Option<bool> allFailed) = AddIdAndAllFailed(command);
+        command.Validators.Add(parsed =>
+        {
+            bool hasId = parsed.GetValue(id) is not null;
+            if (hasId == parsed.GetValue(allFailed))
+                parsed.AddError("Pass the queue, and either the id of a job or --all-failed.");
+        });
         return QueueArguments.Set(command, async (call, queue) =>
         {
             if (call.Get(allFailed))
@@ -94,10 +104,23 @@ internal static class QueueChangeCommands
     private static Command CreateDelete()
     {
         Command command = new("delete", DeleteDescription + JobExitCodes);
-        (Argument<string> id, Option<bool> allFailed) = AddIdOrAllFailed(command);
+        (Argument<string> id, Option<bool> allFailed) = AddIdAndAllFailed(command);
+        DeletionByState byState = new(command);
         Confirmation confirmation = new(command, onlyWith: allFailed);
+        command.Validators.Add(parsed =>
+        {
+            bool[] choices = [parsed.GetValue(id) is not null, parsed.GetValue(allFailed), byState.IsChosen(parsed)];
+            if (choices.Count(static isChosen => isChosen) != 1)
+                parsed.AddError("Pass the queue, and either the id of a job or --all-failed or --state.");
+        });
         return QueueArguments.Set(command, async (call, queue) =>
         {
+            if (byState.IsChosen(call.Parsed.CommandResult))
+            {
+                await byState.RunAsync(call, queue, Operator(call, queue), confirmation).ConfigureAwait(false);
+                return;
+            }
+
             if (call.Get(allFailed))
             {
                 string warning = $"This permanently deletes {FailedJobs(queue.Failed)} of the queue {queue.Name}.";
@@ -128,7 +151,7 @@ internal static class QueueChangeCommands
         Output.Line(queue.IsPaused ? $"Resumed {queue.Name}." : $"{queue.Name} was not paused.");
     }
 
-    private static (Argument<string> Id, Option<bool> AllFailed) AddIdOrAllFailed(Command command)
+    private static (Argument<string> Id, Option<bool> AllFailed) AddIdAndAllFailed(Command command)
     {
         Argument<string> id = QueueArguments.Id(ArgumentArity.ZeroOrOne);
         Option<bool> allFailed = new("--all-failed")
@@ -138,12 +161,6 @@ internal static class QueueChangeCommands
         };
         command.Add(id);
         command.Add(allFailed);
-        command.Validators.Add(parsed =>
-        {
-            bool hasId = parsed.GetValue(id) is not null;
-            if (hasId == parsed.GetValue(allFailed))
-                parsed.AddError("Pass the queue, and either the id of a job or --all-failed.");
-        });
         return (id, allFailed);
     }
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Paxtor.JobQueues;
+using Paxtor.Store;
 
 namespace Paxtor.Cli.Commands;
 
@@ -26,6 +27,7 @@ internal static class QueuesView
     public static object Json(QueuedJob job)
     {
         StateJson? arguments = ReadArguments(job);
+        IReadOnlyDictionary<string, string> context = job.Context;
         return new
         {
             job.Id,
@@ -40,6 +42,15 @@ internal static class QueuesView
             job.Attempts,
             job.Node,
             job.Error,
+            LastRun = job.LastRun is null
+                ? null
+                : new
+                {
+                    Result = Word(job.LastRun.Result),
+                    EndedAt = StoredTime.Read(job.LastRun.Ended),
+                    DurationSeconds = job.LastRun.Milliseconds / 1000.0,
+                },
+            Context = context.Count > 0 ? context : null,
             Arguments = arguments,
             Bytes = arguments is null && !job.Arguments.IsEmpty ? job.Arguments.ToArray() : null,
         };
@@ -64,26 +75,40 @@ internal static class QueuesView
             .. jobs.Select(Row),
         ]);
 
+    public static void PrintRecurring(IEnumerable<QueuedJob> jobs) =>
+        Output.Table([
+            ["ID", "SCHEDULE", "STATE", "NEXT RUN", "LAST RUN", "ERROR"],
+            .. jobs.Select(RecurringRow),
+        ]);
+
     public static void PrintJob(QueuedJob job)
     {
-        Output.Table([
+        List<string[]> rows =
+        [
             ["Id:", job.Id],
             ["State:", $"{State(job)} {Time(job)}"],
             ["Key:", job.Key ?? "none"],
             ["Schedule:", job.Schedule?.ToString() ?? "once"],
             ["Enqueued:", JobsView.Time(job.EnqueuedAt)],
             ["Attempts:", job.Node is null ? $"{job.Attempts}" : $"{job.Attempts}, last run on {job.Node}"],
-        ]);
+        ];
+        if (job.LastRun is not null)
+            rows.Add(["Last run:", Describe(job.LastRun)]);
+        Output.Table(rows);
         StateJson? arguments = ReadArguments(job);
         if (arguments is not null)
             PrintBlock("Arguments", Encoding.UTF8.GetString(arguments.Indented().Span));
         else if (!job.Arguments.IsEmpty)
             PrintBlock("Arguments in Base64", Convert.ToBase64String(job.Arguments.Span));
+        string[][] context = [.. job.Context.Select(static entry => new[] { $"{entry.Key}:", entry.Value })];
+        if (context.Length > 0)
+            PrintBlock("Request context", Output.Aligned(context).ReplaceLineEndings("\n").TrimEnd());
         if (job.Error is not null)
             PrintBlock("Last error", job.Error);
     }
 
-    public static string Word(QueuedJobState state) => state.ToString().ToLowerInvariant();
+    public static string Word<T>(T value)
+        where T : struct, Enum => value.ToString().ToLowerInvariant();
 
     /// <summary>Quotes and escapes a text, as other commands do with keys.</summary>
     public static string Quote(string text) => ((LockKey)text).ToString();
@@ -111,11 +136,24 @@ internal static class QueuesView
             $"{queue.Nodes}",
         ];
 
-    private static string[] Row(QueuedJob job)
-    {
-        string error = Output.Shorten(job.Error?.Split('\r', '\n')[0] ?? "");
-        return [job.Id, State(job), Time(job), job.Key ?? "", $"{job.Attempts}", job.Node ?? "", error];
-    }
+    private static string[] Row(QueuedJob job) =>
+        [job.Id, State(job), Time(job), job.Key ?? "", $"{job.Attempts}", job.Node ?? "", ErrorLine(job)];
+
+    private static string[] RecurringRow(QueuedJob job) =>
+        [
+            job.Id,
+            $"{job.Schedule}",
+            State(job),
+            job.NextAttemptAt is null ? "" : JobsView.Time(job.NextAttemptAt.Value),
+            job.LastRun is null ? "" : Describe(job.LastRun),
+            ErrorLine(job),
+        ];
+
+    private static string ErrorLine(QueuedJob job) => Output.Shorten(job.Error?.Split('\r', '\n')[0] ?? "");
+
+    private static string Describe(LastRun run) =>
+        $"{Word(run.Result)} {JobsView.Time(StoredTime.Read(run.Ended))}, "
+        + $"took {Output.Ago(TimeSpan.FromMilliseconds(run.Milliseconds))}";
 
     private static string Status(JobQueueInfo queue)
     {

@@ -30,6 +30,7 @@ public sealed class AuditTests
         ("queues cancel", "mail a", "cancel", "the job \"a\" in the queue mail"),
         ("queues retry", "mail --all-failed", "request", "a retry of the failed jobs in the queue mail"),
         ("queues delete", "mail a", "delete", "the job \"a\" in the queue mail"),
+        ("queues delete", "mail --state ready --key k -y", "delete", "the ready jobs with the key \"k\" in the queue"),
         ("locks release", "held", "release", "the lock \"held\""),
         ("names remove", "till", "remove", "the permanent actor \"till\""),
         ("names move", "n1", "move", "all actors off n1"),

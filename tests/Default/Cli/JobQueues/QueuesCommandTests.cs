@@ -11,6 +11,11 @@ public sealed class QueuesCommandTests
     [Theory]
     [InlineData("retry mail", "either the id of a job or --all-failed")]
     [InlineData("delete mail a --all-failed -y", "either the id of a job or --all-failed")]
+    [InlineData("delete mail a --state ready -y", "either the id of a job or --all-failed or --state")]
+    [InlineData("delete mail --all-failed --key acme -y", "--key needs --state")]
+    [InlineData("delete mail --state ready,recurring -y", "'recurring'; expected any of scheduled, blocked")]
+    [InlineData("delete mail --state , -y", "expected any of")]
+    [InlineData("delete mail --state ready --key \"\" -y", "--key")]
     [InlineData("jobs mail --limit 0", "expected a number from 1 to")]
     [InlineData("jobs mail --state dead", "'failed'")]
     public void Misuse_IsRefusedBeforeConnecting(string line, string message) =>
@@ -86,6 +91,61 @@ public sealed class QueuesCommandTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
+    public async Task Jobs_AreFoundByKey_NewestFailureFirst_AndDeletedByState()
+    {
+        await using SingleNode single = await SingleNode.StartAsync();
+        IJobQueues queues = single.Node.GetJobQueues();
+        IJobQueue<int> mail = single.Node.GetJobQueue<int>("mail");
+        await mail.EnqueueAsync(0, new() { Id = "digest", Schedule = Schedule.Cron("0 0 1 1 *") });
+        await mail.EnqueueAsync(0, new() { Id = "other", Key = "other" });
+        foreach (string id in (string[])["old", "new", "ready", "blocked"])
+            await mail.EnqueueAsync(0, new() { Id = id, Key = "acme" });
+        await queues.CancelAsync("mail", "old");
+        await queues.CancelAsync("mail", "new");
+
+        string json = await single.ExpectAsync(0, "paxtor queues jobs mail --key acme --limit 1 --json", "more failed");
+        Assert.Equal(
+            ["blocked", "ready", "new"],
+            JsonDocument.Parse(json).RootElement.EnumerateArray().Select(static j => j.GetProperty("id").GetString())
+        );
+        await single.ExpectAsync(64, "paxtor queues delete mail --state ready </dev/null", "Use --yes");
+        string deleted = await single.ExpectAsync(
+            0,
+            "paxtor queues delete mail --state ready,blocked --state failed --key acme -y"
+                + " && paxtor queues delete mail --state scheduled -y"
+        );
+        Assert.Contains("Deleted 4 jobs.\nDeleted 0 jobs.\nKept 1 recurring job.", deleted, StringComparison.Ordinal);
+        JobQueueInfo left = Assert.Single(await queues.ListAsync());
+        Assert.Equal((1, 0, 1, 0), (left.Scheduled, left.Blocked, left.Ready, left.Failed));
+    }
+
+    [Fact]
+    [Trait("Run", "Full")]
+    public async Task RecurringJob_IsListedWithItsLastAndNextRun_AndShownWithItsContext()
+    {
+        await using SingleNode single = await SingleNode.StartAsync();
+        IJobQueue<int> mail = single.Node.GetJobQueue<int>("mail");
+        await mail.EnqueueAsync(0);
+        PaxtorRequestContext.Set("Tenant", "acme\nLast error:");
+        await mail.EnqueueAsync(0, new() { Id = "digest", Schedule = Schedule.Cron("0 0 1 1 *") });
+        await ChangeAsync(single.Node, "digest", static job => job with { LastRun = new(0, 1_500, RunResult.Failed) });
+
+        string shown = await single.ExpectAsync(
+            0,
+            "paxtor queues jobs mail --state recurring && paxtor queues show mail digest"
+        );
+        Assert.Matches(@"ERROR\ndigest .* scheduled +\d+-01-01 00:00:00Z +failed 1970-01-01 .*took 1.5s\nId:", shown);
+        Assert.Contains("Request context:\n  Tenant:  acme\\u000aLast error:", shown, StringComparison.Ordinal);
+
+        JsonElement job = JsonDocument
+            .Parse(await single.ExpectAsync(0, "paxtor queues show mail digest --json"))
+            .RootElement;
+        Assert.Equal("acme\nLast error:", job.GetProperty("context").GetProperty("Tenant").GetString());
+        Assert.Equal("failed", job.GetProperty("lastRun").GetProperty("result").GetString());
+    }
+
+    [Fact]
     public async Task AllFailed_IsNoMoreThanTheUserHasConfirmed()
     {
         await using SingleNode single = await SingleNode.StartAsync();
@@ -103,16 +163,8 @@ public sealed class QueuesCommandTests
     private sealed record Mail(string To);
 
     private static Task<bool> FailAsync(PaxtorNode node, string id) =>
-        NodeQueues
-            .Of(node)
-            .ChangeAsync(
-                "mail",
-                client =>
-                    client.ChangeAsync(
-                        id,
-                        static (job, _) => job! with { Stage = JobStage.Failed, Error = "broken" },
-                        default
-                    ),
-                default
-            );
+        ChangeAsync(node, id, static job => job with { Stage = JobStage.Failed, Error = "broken" });
+
+    private static Task<bool> ChangeAsync(PaxtorNode node, string id, Func<StoredJob, StoredJob> change) =>
+        NodeQueues.Of(node).ChangeAsync("mail", c => c.ChangeAsync(id, (job, _) => change(job!), default), default);
 }
