@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Text;
 using Paxtor.Foundation.Text;
+using Paxtor.Processes;
 using Paxtor.Store;
 
 namespace Paxtor.JobQueues;
@@ -42,7 +43,7 @@ internal sealed record NewJob(StoredJob Record, bool Replaces)
             Key = options.Key ?? "",
             Recurrence = recurs ? schedule : null,
             TraceParent = Activity.Current?.IdFormat == ActivityIdFormat.W3C ? Activity.Current.Id ?? "" : "",
-            Context = JobContext.Capture(),
+            Context = CaptureContext(),
             Enqueued = StoredTime.Write(now),
             Due = StoredTime.Write(due),
         };
@@ -69,4 +70,7 @@ internal sealed record NewJob(StoredJob Record, bool Replaces)
                 parameter
             );
     }
+
+    private static byte[] CaptureContext() =>
+        CallContext.Current is { Values.IsEmpty: false } current ? current.WithoutChains().Write().ToArray() : [];
 }

@@ -38,7 +38,7 @@ internal sealed class DeclarationKeeper(
     /// <summary>The jobs that this node has not yet written. It does so once, even if their records match.</summary>
     private readonly HashSet<string> unapplied = new(declared.Keys, StringComparer.Ordinal);
 
-    /// <summary>By the revision of a record that no node declares, the timestamp at which that was first seen.</summary>
+    /// <summary>The timestamps since which no node declares some records, by their revisions.</summary>
     private Dictionary<long, long> abandonedSince = [];
     private Session? published;
 

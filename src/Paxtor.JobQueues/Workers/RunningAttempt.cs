@@ -148,7 +148,8 @@ internal sealed class RunningAttempt(QueueStore queue, JobQueueOptions options, 
                 VisibleText.Line(Info.Id),
                 Info.Number
             );
-            JobContext.Read(Job)?.Enter(continuesChains: false);
+            if (Job.Context is { Length: > 0 } context)
+                CallContext.Current = CallContext.Read(context);
             Func<RunningAttempt, Task> handler = binder(Job.Arguments);
             // The thread pool may have been starved, or the process paused, since the claim.
             if (!IsCutShort)

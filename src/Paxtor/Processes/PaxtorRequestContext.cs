@@ -4,8 +4,8 @@ namespace Paxtor;
 
 /// <summary>
 /// Values, such as a tenant or a user, that flow with calls, one-way messages and streams: from the caller to the
-/// actor's method, and on to the actors that it calls, on any node. They never flow back. A queued job keeps the values of
-/// its enqueue for each of its attempts.
+/// actor's method, and on to the actors that it calls, on any node. They never flow back. A queued job keeps the values
+/// of its enqueue for each of its attempts.
 /// </summary>
 /// <remarks>
 /// The values are async-local: a change reaches the code that the current method calls afterwards, but not the caller

@@ -55,7 +55,7 @@ internal sealed record StoredJob
     public string TraceParent { get; init; } = "";
 
     /// <summary>The request context of its enqueue. Null if that is unknown, because of an older node.</summary>
-    /// <seealso cref="JobContext"/>
+    /// <seealso cref="StoredContext"/>
     public byte[]? Context { get; init; }
 
     public long Enqueued { get; init; }
@@ -123,7 +123,7 @@ internal sealed record StoredJob
         StoredJobProto read = StoredJobProto.Read(bytes);
         if (!Enum.IsDefined((JobStage)read.Stage) || !StoredJobProto.Read(read.Successor).Successor.IsEmpty)
             throw new WireFormatException("it is not the record of a job");
-        (string traceParent, byte[]? context) = JobContext.Decode(read);
+        (string traceParent, byte[]? context) = StoredContext.Decode(read);
         return new StoredJob
         {
             Id = id,
@@ -164,7 +164,7 @@ internal sealed record StoredJob
             Recurrence = Recurrence?.Encode(),
             HasOwnId = HasOwnId,
             IsDeclared = IsDeclared,
-            TraceParent = JobContext.Encode(this),
+            TraceParent = StoredContext.Encode(this),
             HasEmptyContext = Context is [],
             Enqueued = Enqueued,
             Due = Due,

@@ -67,7 +67,7 @@ public sealed class JobContextTests : QueueCluster
         PaxtorRequestContext.Set("tenant", "acme");
         StoredJob job = NewJob.Create([1], new EnqueueOptions(), Noon).Record;
 
-        Assert.Equal("acme", JobContext.Read(Rewrite([1]))?.Values["tenant"]);
+        Assert.Equal("acme", QueuedJob.Of(Rewrite([1])).Context["tenant"]);
         Assert.Null(Rewrite([2]).Context);
 
         StoredJob Rewrite(byte[] arguments)

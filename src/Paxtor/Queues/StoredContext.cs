@@ -1,26 +1,17 @@
 using System.Globalization;
 using Paxtor.Foundation.Wire;
-using Paxtor.Processes;
 
 namespace Paxtor.JobQueues;
 
-/// <summary>How a queued job keeps the <see cref="PaxtorRequestContext"/> of its enqueue.</summary>
+/// <summary>How a queued job keeps the request context of its enqueue.</summary>
 /// <remarks>
 /// <para>Nodes of 8f85121c drop new fields whenever they change a job or relay it from an outbox, so the context is
 /// appended to a field that they keep: <c>trace_parent</c> is <c>TRACE HASH BASE64</c>.</para>
 /// <para>When such a node replaces the arguments of a recurring job, it keeps that field too. The hash is that of the
 /// arguments, so that the new ones never run under the context of the old.</para>
 /// </remarks>
-internal static class JobContext
+internal static class StoredContext
 {
-    /// <summary>Returns the calling code's context, for <see cref="StoredJob.Context"/>.</summary>
-    public static byte[] Capture() =>
-        CallContext.Current is { Values.IsEmpty: false } current ? current.WithoutChains().Write().ToArray() : [];
-
-    /// <summary>Returns a job's context, or null if it is empty or unknown.</summary>
-    /// <exception cref="WireFormatException">It is malformed.</exception>
-    public static CallContext? Read(StoredJob job) => job.Context is null or [] ? null : CallContext.Read(job.Context);
-
     /// <summary>Returns the value of a job's field <c>trace_parent</c>.</summary>
     public static string Encode(StoredJob job) =>
         job.Context is null or []
