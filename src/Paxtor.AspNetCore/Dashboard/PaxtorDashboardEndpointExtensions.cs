@@ -58,9 +58,9 @@ public static class PaxtorDashboardEndpointExtensions
             ?? throw new InvalidOperationException(
                 options.Cluster.Length == 0
                     ? "The dashboard requires a Paxtor node, but none is registered in this application. "
-                        + "Call builder.AddPaxtor()."
+                        + "Call builder.AddPaxtor() or services.AddPaxtor()."
                     : $"No node is registered for the cluster '{options.Cluster}'. "
-                        + $"Call builder.AddPaxtor(\"{options.Cluster}\")."
+                        + $"Call AddPaxtor(\"{options.Cluster}\") on the builder or the services."
             );
         DashboardPage page = new(
             new DashboardAccess(options, node, services.GetService<IHostEnvironment>()),

@@ -34,13 +34,6 @@ internal sealed class QueueOperator(PaxtorNode node, JobQueueInfo queue, string 
     public Task<int> DeleteFailedAsync(CancellationToken stop) =>
         AuditAsync("delete the failed jobs in", () => ChangeFailedAsync(static (_, _) => null, stop), stop);
 
-    /// <summary>Deletes the jobs of a state, or those of them that have a key. Recurring jobs stay.</summary>
-    public async Task<DeletedJobs> DeleteAllAsync(QueuedJobState state, string? key, CancellationToken stop)
-    {
-        JobSelection selection = await SelectAsync([state], key, stop).ConfigureAwait(false);
-        return await DeleteAllAsync(selection, stop).ConfigureAwait(false);
-    }
-
     /// <summary>Selects the jobs that exist now, so that none that arrives during a prompt is deleted.</summary>
     public async Task<JobSelection> SelectAsync(IEnumerable<QueuedJobState> states, string? key, CancellationToken stop)
     {

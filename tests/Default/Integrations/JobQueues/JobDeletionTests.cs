@@ -28,7 +28,7 @@ public sealed class JobDeletionTests : QueueCluster
         await AddAsync("acme");
         QueueOperator ada = await OperatorAsync();
 
-        Assert.Equal(new DeletedJobs(1, 0), await ada.DeleteAllAsync(QueuedJobState.Ready, "acme", default));
+        Assert.Equal(new DeletedJobs(1, 0), await DeleteAsync(ada, QueuedJobState.Ready, "acme"));
 
         Assert.Null(await JobAsync("wrong"));
         Assert.Equal(3, (await InfoAsync()).Ready);
@@ -70,8 +70,8 @@ public sealed class JobDeletionTests : QueueCluster
         Run run = await NextAsync("a");
         QueueOperator ada = await OperatorAsync();
 
-        Assert.Equal(1, (await ada.DeleteAllAsync(QueuedJobState.Running, null, default)).Count);
-        Assert.Equal(0, (await ada.DeleteAllAsync(QueuedJobState.Running, null, default)).Count);
+        Assert.Equal(1, (await DeleteAsync(ada, QueuedJobState.Running, null)).Count);
+        Assert.Equal(0, (await DeleteAsync(ada, QueuedJobState.Running, null)).Count);
 
         await run.CancelledAsync();
         run.Return();
@@ -79,4 +79,7 @@ public sealed class JobDeletionTests : QueueCluster
     }
 
     private async Task<QueueOperator> OperatorAsync() => new(Client, await InfoAsync(), "ada");
+
+    private static async Task<DeletedJobs> DeleteAsync(QueueOperator user, QueuedJobState state, string? key) =>
+        await user.DeleteAllAsync(await user.SelectAsync([state], key, default), default);
 }
