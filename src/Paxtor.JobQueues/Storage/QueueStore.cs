@@ -95,6 +95,9 @@ internal sealed class QueueStore(string name, NodeServices node, ILogger log)
         QueueLog.StoreFailed(log, error, Keys.Name);
     }
 
+    /// <summary>Logs that a value cannot be read.</summary>
+    public void PassOver(StoreKey key, WireFormatException error) => foreignRecords.PassedOver(key, error.Message);
+
     private JobVersion Decode(string id, KeyValue? record)
     {
         if (record is null)

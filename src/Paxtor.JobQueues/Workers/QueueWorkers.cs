@@ -14,6 +14,7 @@ internal sealed class QueueWorkers
     private readonly NodeWorkerLimit? nodeLimit;
     private readonly Stack<int> free;
     private readonly LoopAutoResetEvent released;
+    private readonly HistoryRecorder history;
 
     /// <summary>The attempts whose handlers have not returned, by worker.</summary>
     private readonly Dictionary<int, RunningAttempt> running = [];
@@ -35,6 +36,7 @@ internal sealed class QueueWorkers
         this.nodeLimit = nodeLimit;
         free = new Stack<int>(Enumerable.Range(0, options.Workers));
         released = new LoopAutoResetEvent(queue.Loop);
+        history = new HistoryRecorder(queue);
         Writer = new QueueWriter(queue, queue.Keys.Workers);
         Scanner = new ReadyScanner(queue, options.Workers, Dispatch);
         Upkeep = new QueueUpkeep(queue, this, options.KeepFailed);
@@ -73,6 +75,7 @@ internal sealed class QueueWorkers
         while (held.Count > 0)
             await released.WaitAsync().ConfigureAwait(false);
         Upkeep.Stop();
+        await history.StopAsync().ConfigureAwait(false);
     }
 
     /// <summary>Cancels all attempts for a shutdown.</summary>
@@ -136,6 +139,7 @@ internal sealed class QueueWorkers
             return; // It was deleted or replaced.
         string reason = job.Error.Split('\n', 2)[0].TrimEnd();
         bool isGivenUp = job.Stage == JobStage.Failed || job.Attempts == 0;
+        history.Count(isGivenUp ? new AttemptCounts(GivenUp: 1) : new AttemptCounts(Retried: 1));
         if (isGivenUp)
         {
             QueueTelemetry.GivenUp(queue.Keys.Name);
@@ -238,6 +242,8 @@ internal sealed class QueueWorkers
 
         void OnRecorded(ChangeResult result)
         {
+            if (result.IsChanged && attempt.End == AttemptEnd.Completed)
+                history.Count(new AttemptCounts(Completed: 1));
             Release(id, result.Stored);
             if (!result.IsChanged)
                 QueueLog.Stale(queue.Log, attempt.Error, id, queue.Keys.Name);

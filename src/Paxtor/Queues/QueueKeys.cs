@@ -19,6 +19,7 @@ namespace Paxtor.JobQueues;
 ///                   /failing/ID                 the same, for StoredJob.IsFailing; see HintsOf
 ///                   /gate/KEY                   AdmittedCount, while the key has admitted jobs
 ///                   /count/ NUMBER              QueueCounts, in one of several counters
+///                   /history                    QueueHistory, which is not rebuilt; 8f85121c does not add to it
 ///                   /relayed                    rewritten whenever keys under from/ are deleted
 ///                   /worker/ LEASE              under that lease: a writer's last commit; see WriterValue
 ///                   /client/ LEASE              the same
@@ -50,6 +51,7 @@ internal sealed class QueueKeys
         Failing = indexes.Append("failing/");
         Relayed = indexes.Append("relayed");
         Counts = indexes.Append("count/");
+        History = indexes.Append("history");
         Workers = indexes.Append("worker/");
         Clients = indexes.Append("client/");
         Declarations = WellKnownKeys.QueuedJobPrefix.Append($"{name}/declared/");
@@ -78,6 +80,8 @@ internal sealed class QueueKeys
     public StoreKey Relayed { get; }
 
     public StoreKey Counts { get; }
+
+    public StoreKey History { get; }
 
     public StoreKey Workers { get; }
 

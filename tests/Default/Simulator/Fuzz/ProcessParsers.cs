@@ -238,6 +238,7 @@ internal static class ProcessParsers
         Parser.Unless<WireFormatException>(() => QueuedJob.Of(StoredJob.Decode("id", input)));
         Parser.Unless<WireFormatException>(() => QueueSignal.Decode(input));
         Parser.Unless<WireFormatException>(() => QueueCounts.Decode(input));
+        Parser.Unless<WireFormatException>(() => QueueHistory.Decode(input));
         Parser.Unless<WireFormatException>(() => AdmittedCountProto.Read(input));
         Parser.Unless<WireFormatException>(() => QueueProto.Read(input));
         QueueBackup.Complete([new KeyValue(new QueueKeys("q").Job("id"), input, 1, 1, 1, default)], revision: 1);

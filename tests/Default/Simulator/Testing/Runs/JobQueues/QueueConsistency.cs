@@ -85,6 +85,7 @@ internal sealed class QueueConsistency(RunState run, QueueAudit audit)
         Dictionary<StoreKey, KeyValue> unexplained = stored
             .Where(static item => item.Key.Span.StartsWith(QueueKeys.AllIndexes.Span) && item.Lease.IsNone)
             .ToDictionary(static item => item.Key);
+        unexplained.Remove(Keys.History);
         StoredJob[] jobs = JobsOf(stored);
         QueueCounts difference = default;
         foreach (StoredJob job in jobs)
