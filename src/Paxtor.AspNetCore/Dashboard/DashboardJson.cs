@@ -12,6 +12,7 @@ namespace Paxtor.AspNetCore.Dashboard;
 [JsonSerializable(typeof(ClusterEvent[]))]
 [JsonSerializable(typeof(ClusterPart))]
 [JsonSerializable(typeof(DateTimeOffset))]
+[JsonSerializable(typeof(HistoryRows))]
 [JsonSerializable(typeof(KeysPart))]
 [JsonSerializable(typeof(List<object>))]
 [JsonSerializable(typeof(LockRows))]

@@ -27,9 +27,11 @@ internal sealed class DashboardPage(
         ("charts.js", "text/javascript; charset=utf-8"),
         ("dashboard.css", "text/css; charset=utf-8"),
         ("dashboard.js", "text/javascript; charset=utf-8"),
+        ("history.js", "text/javascript; charset=utf-8"),
         ("icon.svg", "image/svg+xml"),
         ("jobs.js", "text/javascript; charset=utf-8"),
         ("page.js", "text/javascript; charset=utf-8"),
+        ("polled.js", "text/javascript; charset=utf-8"),
         ("queues.js", "text/javascript; charset=utf-8"),
         ("states.js", "text/javascript; charset=utf-8"),
     ];
@@ -58,6 +60,10 @@ internal sealed class DashboardPage(
         group.MapGet(
             "api/queued",
             Guard((c, _) => AnswerAsync(c, QueuedJobRow.ReadAsync(node, Key(c), c.RequestAborted)))
+        );
+        group.MapGet(
+            "api/queue-history",
+            Guard((c, _) => AnswerAsync(c, HistoryRows.ReadAsync(node, Key(c), c.RequestAborted)))
         );
         group.MapGet("api/arguments", GuardState(c => QueuedJobRow.ReadArgumentsAsync(node, Key(c), c.RequestAborted)));
         group.MapGet("api/state", GuardState(c => ActorState.ReadAsync(node, Key(c), c.RequestAborted)));

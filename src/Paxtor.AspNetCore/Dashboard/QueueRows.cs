@@ -34,6 +34,14 @@ internal sealed record QueueRow(
             queue.IsFull,
             queue.LacksWorkers
         );
+
+    /// <summary>Returns the given name or, if it is empty, those of all queues in ordinal order.</summary>
+    public static async Task<string[]> NamesAsync(PaxtorNode node, string queue, CancellationToken cancellationToken)
+    {
+        if (queue.Length > 0)
+            return [queue];
+        return [.. await new QueueAdmin(NodeQueues.Of(node)).ListNamesAsync(cancellationToken).ConfigureAwait(false)];
+    }
 }
 
 /// <summary>A <see cref="QueuedJob"/> without its arguments, which not every viewer may read.</summary>

@@ -19,16 +19,20 @@ const rate = (value) => `${value > 0 && value < 0.01 ? '<0.01' : digits.format(v
 /** @param {number} ms */
 const duration = (ms) => (ms < 1000 ? `${digits.format(ms)} ms` : `${digits.format(ms / 1000)} s`);
 
-export function drawCharts() {
+/**
+ * @param {boolean} hasLocks Whether to draw the charts of locks.
+ * @param {boolean} hasActors Whether to draw that of actors.
+ */
+export function drawCharts(hasLocks, hasActors) {
   /** @type {Activity | undefined} */
   const activity = state.activity;
   const period = activity ? count((activity.stepSeconds * activity.locks.length) / 60, 'minute') : 'minutes';
   return h('section', { key: 'charts' },
     h('h2', null, `Last ${period}`),
     h('div', { class: 'charts' },
-      chart('Locks acquired', activity?.locks, rate),
-      chart('Mean lock wait', activity?.waitMs, duration),
-      chart('Actor calls', activity?.calls, rate),
+      hasLocks && chart('Locks acquired', activity?.locks, rate),
+      hasLocks && chart('Mean lock wait', activity?.waitMs, duration),
+      hasActors && chart('Actor calls', activity?.calls, rate),
       chart('Mean commit latency', activity?.commitMs, duration)),
     activity && omitted(activity.missing));
 }
@@ -71,6 +75,6 @@ function chart(title, series = [], format) {
  * @param {Series} series
  * @param {number} peak
  */
-const bars = (series, peak) => series
+export const bars = (series, peak) => series
   .map((value, step) => (value ? `M${step} 100v-${Math.max(3, Math.round((100 * value) / peak))}h.8V100z` : ''))
   .join('');

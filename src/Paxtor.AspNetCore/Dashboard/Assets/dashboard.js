@@ -3,13 +3,14 @@
 // @ts-nocheck
 
 import { drawCharts } from './charts.js';
+import { drawHistory } from './history.js';
 import { drawJobs, failingJobs, jobDetail } from './jobs.js';
 import {
   $, ago, at, button, buttons, clock, count, detailLink, draw, empty, facts, h, here, isDatabase, link, list, lockLink,
   nodeLink, number, once, onDraw, patch, patchFocused, place, plain, request, shortName, span, state, table, unknown,
   unreadable, until,
 } from './page.js';
-import { drawQueues, jobsVersion, queuedJobDetail, troubledQueues } from './queues.js';
+import { drawQueues, jobsVersion, queuedJobDetail, queueFigures, troubledQueues } from './queues.js';
 import { storedActors, storedState } from './states.js';
 
 const views = {
@@ -130,16 +131,22 @@ function drawOverview() {
   const { keys, pools = [] } = state;
   const waiting = keys?.locks.waiting ?? 0;
   const jobs = pools.flatMap((pool) => pool.members).reduce((sum, member) => sum + (member.running ?? 0), 0);
+  // An application that has queues may use nothing else.
+  const hasQueues = state.queues?.length > 0;
+  const hasLocks = !hasQueues || keys?.locks.total > 0 || state.activity?.locks.some((rate) => rate > 0);
+  const hasActors = !hasQueues || keys?.names.total > 0 || state.activity?.calls.some((rate) => rate > 0);
   return [
     h('div', { class: 'state ' + level, role: 'status' }, h('h1', null, title), h('p', null, remedy)),
     h('div', { class: 'figures' },
-      figure('locks', keys?.locks, 'locks', waiting > 0 && `${number(waiting)} with waiters`),
-      figure('names', keys?.names, 'actors'),
+      hasQueues && queueFigures(),
+      hasLocks && figure('locks', keys?.locks, 'locks', waiting > 0 && `${number(waiting)} with waiters`),
+      hasActors && figure('names', keys?.names, 'actors'),
       pools.length > 0 && h('a', { href: '#pools' }, h('b', null, number(jobs)), h('span', null, 'jobs running'))),
     deadlocks(3),
     failingJobs(3),
     troubledQueues(3),
-    drawCharts(),
+    hasQueues && drawHistory(''),
+    drawCharts(hasLocks, hasActors),
     state.cluster?.servers?.length > 0 && !isDatabase(state.cluster) && drawServers(state.cluster),
     h('section', null, h('h2', null, 'Nodes'), drawNodes()),
     h('section', null,
@@ -149,7 +156,7 @@ function drawOverview() {
 }
 
 const figure = (view, index, what, more) =>
-  h('a', { href: '#' + view }, h('b', null, index && index.read !== 0 ? number(index.total) : '–'), h('span', null, what), more && h('span', { class: 'soft' }, ', ' + more));
+  h('a', { key: view, href: '#' + view }, h('b', null, index && index.read !== 0 ? number(index.total) : '–'), h('span', null, what), more && h('span', { class: 'soft' }, ', ' + more));
 
 const byName = new Intl.Collator('en', { numeric: true });
 /** All nodes, the voters first. */

@@ -1,4 +1,5 @@
 // Job queues: their list, the jobs of one by state, and the details and actions of a job.
+import { completedByQueue, drawHistory } from './history.js';
 import {
   ago, button, buttons, count, detailLink, draw, empty, facts, h, link, nodeLink, now, number, request, span, state,
   table, unknown, until,
@@ -40,7 +41,8 @@ export function drawQueues(query) {
   if (open) return drawQueue(open, lists.find((one) => one === query.get('state')) ?? 'ready');
 
   const columns = [['Queue'], ['Status'], ['Ready', 'number'], ['Blocked', 'number wide'], ['Scheduled', 'number wide'],
-    ['Running', 'number wide'], ['Failed', 'number'], ['Oldest', 'number']];
+    ['Running', 'number wide'], ['Failed', 'number'], ['Oldest', 'number'], ['Completed in 24 h', 'number wide']];
+  const completed = completedByQueue();
   return [title, table('Queues', columns, queues.map((queue) => [
     queue.name,
     h('a', { href: jobsLink(queue, firstListOf(queue)) }, h('code', null, queue.name)),
@@ -48,7 +50,29 @@ export function drawQueues(query) {
     ...states.map((one) => queue[one] > 0
       && h('a', { href: jobsLink(queue, one), class: one === 'failed' && 'bad' }, number(queue[one]))),
     oldestOf(queue),
+    !!completed?.get(queue.name) && number(completed.get(queue.name) ?? 0),
   ]))];
+}
+
+/** Draws the overview's figures: the jobs of all queues. */
+export function queueFigures() {
+  /** @type {Queue[]} */
+  const queues = state.queues;
+  /** @type {(numbers: number[]) => number} */
+  const sum = (numbers) => numbers.reduce((total, one) => total + one, 0);
+  /** @type {(...wanted: JobState[]) => number} */
+  const jobs = (...wanted) => sum(queues.flatMap((queue) => wanted.map((one) => queue[one])));
+  const completed = completedByQueue();
+  /** @type {(what: string, value?: number, level?: string) => unknown} */
+  const figure = (what, value, level) => h('a', { key: what, href: '#queues' },
+    h('b', { class: !!value && level }, value === undefined ? '–' : number(value)), h('span', null, what));
+  return [
+    figure('jobs completed in 24 h', completed && sum([...completed.values()])),
+    figure('running', jobs('running')),
+    figure('waiting', jobs('ready', 'blocked')),
+    figure('scheduled', jobs('scheduled')),
+    figure('failed', jobs('failed'), 'bad'),
+  ];
 }
 
 /** @type {(queue: Queue, shown: JobList) => string} */
@@ -107,6 +131,7 @@ function drawQueue(queue, shown) {
       queue.isPaused ? button('member', 'Resume', resume(name)) : button('member', 'Pause', pause(name)),
       showsFailed && button('member', 'Retry all failed', retryFailed(name)),
       showsFailed && button('member', 'Delete all failed', deleteFailed(name))),
+    drawHistory(name),
     h('section', null, h('h2', null, `${capital(shown)} jobs`), drawJobs(queue, shown)),
   ];
 }
