@@ -27,6 +27,7 @@ internal sealed class DashboardFeed(PaxtorNode node, TimeProvider time, ILogger 
             new JsonStringEnumConverter<DashboardRole>(JsonNamingPolicy.CamelCase),
             new JsonStringEnumConverter<ClusterEventKind>(JsonNamingPolicy.CamelCase),
             new JsonStringEnumConverter<QueuedJobState>(JsonNamingPolicy.CamelCase),
+            new JsonStringEnumConverter<RunResult>(JsonNamingPolicy.CamelCase),
             new JsonStringEnumConverter<ScheduledJobOutcome>(JsonNamingPolicy.CamelCase),
             new JsonStringEnumConverter<ScheduledJobTrigger>(JsonNamingPolicy.CamelCase),
         },

@@ -13,6 +13,8 @@ namespace Paxtor.AspNetCore.Dashboard;
 [JsonSerializable(typeof(ClusterPart))]
 [JsonSerializable(typeof(DateTimeOffset))]
 [JsonSerializable(typeof(HistoryRows))]
+[JsonSerializable(typeof(JobArguments))]
+[JsonSerializable(typeof(JobRowPage))]
 [JsonSerializable(typeof(KeysPart))]
 [JsonSerializable(typeof(List<object>))]
 [JsonSerializable(typeof(LockRows))]

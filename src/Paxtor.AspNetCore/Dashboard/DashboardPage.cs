@@ -29,9 +29,11 @@ internal sealed class DashboardPage(
         ("dashboard.js", "text/javascript; charset=utf-8"),
         ("history.js", "text/javascript; charset=utf-8"),
         ("icon.svg", "image/svg+xml"),
+        ("joblists.js", "text/javascript; charset=utf-8"),
         ("jobs.js", "text/javascript; charset=utf-8"),
         ("page.js", "text/javascript; charset=utf-8"),
         ("polled.js", "text/javascript; charset=utf-8"),
+        ("queued.js", "text/javascript; charset=utf-8"),
         ("queues.js", "text/javascript; charset=utf-8"),
         ("states.js", "text/javascript; charset=utf-8"),
     ];
@@ -65,6 +67,7 @@ internal sealed class DashboardPage(
             "api/queue-history",
             Guard((c, _) => AnswerAsync(c, HistoryRows.ReadAsync(node, Key(c), c.RequestAborted)))
         );
+        group.MapGet("api/queue-jobs", Guard((c, _) => AnswerAsync(c, ListJobsAsync(c))));
         group.MapGet("api/arguments", GuardState(c => QueuedJobRow.ReadArgumentsAsync(node, Key(c), c.RequestAborted)));
         group.MapGet("api/state", GuardState(c => ActorState.ReadAsync(node, Key(c), c.RequestAborted)));
         group.MapGet("api/states", GuardState(c => StoredActors.FindAsync(node, Query(c).Search, c.RequestAborted)));
@@ -171,6 +174,13 @@ internal sealed class DashboardPage(
         {
             await DashboardActions.RefuseAsync(context, status, e.Message).ConfigureAwait(false);
         }
+    }
+
+    private Task<JobRowPage> ListJobsAsync(HttpContext context)
+    {
+        IQueryCollection query = context.Request.Query;
+        QueuedJobList list = new(node, Key(context), query["state"].ToString(), query["search"].ToString());
+        return list.ReadAsync(query["after"].ToString(), context.RequestAborted);
     }
 
     private static string Key(HttpContext context) => context.Request.Query["key"].ToString();

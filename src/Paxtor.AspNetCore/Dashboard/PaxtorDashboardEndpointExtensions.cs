@@ -28,8 +28,9 @@ public static class PaxtorDashboardEndpointExtensions
     /// or etcd, it connects to at most 100 nodes for the charts.</para>
     /// <para>Viewers also see the error messages of jobs. The list of actors has only active ones; to find another,
     /// enter its whole key. The pools shown are those of this process.</para>
-    /// <para>A job queue shows the first 50 jobs of each state, with their ids, keys and stack traces. Each page reads
-    /// the jobs that it shows every 2 s. Retrying or deleting all failed jobs stops after a minute.</para>
+    /// <para>A job queue shows 50 jobs at a time, with their ids, keys and stack traces. Each page reads the jobs and
+    /// the history that it shows about every 2 s, or less often if that is slow. Retrying or deleting all failed jobs
+    /// stops after a minute.</para>
     /// </remarks>
     /// <param name="endpoints">The application.</param>
     /// <param name="pattern">The path of the page.</param>

@@ -18,8 +18,8 @@ public sealed class PaxtorDashboardOptions
     public Func<HttpContext, DashboardRole?>? RoleOf { get; set; }
 
     /// <summary>
-    /// A function that returns whether a request's user may read actor states, reminders and the arguments of queued
-    /// jobs, which are application data. It is called only for users who have a role.
+    /// A function that returns whether a request's user may read actor states, reminders, and the arguments and
+    /// request contexts of queued jobs, which are application data. It is called only for users who have a role.
     /// </summary>
     /// <remarks>
     /// <para>By default, no role grants this access. The exception is a browser on the same machine, in the Development

@@ -1,5 +1,7 @@
 using Paxtor.Foundation.Text;
+using Paxtor.Foundation.Wire;
 using Paxtor.JobQueues;
+using Paxtor.Store;
 
 namespace Paxtor.AspNetCore.Dashboard;
 
@@ -47,6 +49,7 @@ internal sealed record QueueRow(
 /// <summary>A <see cref="QueuedJob"/> without its arguments, which not every viewer may read.</summary>
 /// <remarks>Links and actions need the exact <c>Id</c>, so the page shows the escaped <c>Label</c>.</remarks>
 internal sealed record QueuedJobRow(
+    string Queue,
     string Id,
     string Label,
     QueuedJobState State,
@@ -59,7 +62,8 @@ internal sealed record QueuedJobRow(
     int Attempts,
     string? Node,
     string? Error,
-    bool IsFailing
+    bool IsFailing,
+    LastRunRow? LastRun
 )
 {
     public const int MaxListed = 50;
@@ -77,28 +81,31 @@ internal sealed record QueuedJobRow(
         IAsyncEnumerable<QueuedJob> jobs = string.Equals(state, "failing", StringComparison.OrdinalIgnoreCase)
             ? queues.ListFailingJobsAsync(queue, cancellationToken)
             : queues.ListJobsAsync(queue, ParseState(state), cancellationToken);
-        return await jobs.Take(MaxListed).Select(Of).ToArrayAsync(cancellationToken).ConfigureAwait(false);
+        return await jobs.Take(MaxListed)
+            .Select(job => Of(queue, job))
+            .ToArrayAsync(cancellationToken)
+            .ConfigureAwait(false);
     }
 
     /// <summary>Reads the job with the path <c>QUEUE/ID</c>. Null if there is none.</summary>
     public static async Task<QueuedJobRow?> ReadAsync(PaxtorNode node, string path, CancellationToken cancellationToken)
     {
         QueuedJob? job = await FindAsync(node, path, cancellationToken).ConfigureAwait(false);
-        return job is null ? null : Of(job);
+        return job is null ? null : Of(path.Split('/')[0], job);
     }
 
-    /// <summary>Reads its arguments. Null if it has completed, or there is none.</summary>
-    public static async Task<StateText?> ReadArgumentsAsync(
+    /// <summary>Reads its arguments and request context. Null if it has completed, or there is none.</summary>
+    public static async Task<JobArguments?> ReadArgumentsAsync(
         PaxtorNode node,
         string path,
         CancellationToken cancellationToken
     )
     {
         QueuedJob? job = await FindAsync(node, path, cancellationToken).ConfigureAwait(false);
-        return job is null || job.State == QueuedJobState.Completed ? null : StateText.Of(job.Arguments.Span, 0);
+        return job is null || job.State == QueuedJobState.Completed ? null : JobArguments.Of(job);
     }
 
-    private static QueuedJobState ParseState(string? state)
+    public static QueuedJobState ParseState(string? state)
     {
         if (state is null)
             return QueuedJobState.Failed;
@@ -109,17 +116,9 @@ internal sealed record QueuedJobRow(
         );
     }
 
-    private static Task<QueuedJob?> FindAsync(PaxtorNode node, string path, CancellationToken cancellationToken)
-    {
-        // Only the id can contain a slash.
-        string[] parts = path.Split('/', 2);
-        return parts.Length == 2
-            ? node.GetJobQueues().GetJobAsync(parts[0], parts[1], cancellationToken)
-            : Task.FromResult<QueuedJob?>(null);
-    }
-
-    private static QueuedJobRow Of(QueuedJob job) =>
+    public static QueuedJobRow Of(string queue, QueuedJob job) =>
         new(
+            queue,
             job.Id,
             VisibleText.Line(job.Id),
             job.State,
@@ -132,6 +131,57 @@ internal sealed record QueuedJobRow(
             job.Attempts,
             job.Node,
             job.Error is null ? null : VisibleText.Lines(job.Error),
-            job.IsFailing
+            job.IsFailing,
+            job.LastRun is null ? null : LastRunRow.Of(job.LastRun)
         );
+
+    private static Task<QueuedJob?> FindAsync(PaxtorNode node, string path, CancellationToken cancellationToken)
+    {
+        // Only the id can contain a slash.
+        string[] parts = path.Split('/', 2);
+        return parts.Length == 2
+            ? node.GetJobQueues().GetJobAsync(parts[0], parts[1], cancellationToken)
+            : Task.FromResult<QueuedJob?>(null);
+    }
 }
+
+/// <summary>See <see cref="LastRun"/>.</summary>
+internal sealed record LastRunRow(RunResult Result, DateTimeOffset Ended, long Milliseconds)
+{
+    public static LastRunRow Of(LastRun run) => new(run.Result, StoredTime.Read(run.Ended), run.Milliseconds);
+}
+
+/// <summary>The application's data in a job: its arguments, as a <see cref="StateText"/>, and its context.</summary>
+internal sealed record JobArguments(
+    string Format,
+    string Text,
+    int Bytes,
+    int ShownBytes,
+    int Version,
+    ContextRow[] Context
+)
+{
+    public static JobArguments Of(QueuedJob job)
+    {
+        StateText text = StateText.Of(job.Arguments.Span, 0);
+        return new JobArguments(text.Format, text.Text, text.Bytes, text.ShownBytes, text.Version, ContextOf(job));
+    }
+
+    private static ContextRow[] ContextOf(QueuedJob job)
+    {
+        try
+        {
+            return
+            [
+                .. job.Context.Select(static e => new ContextRow(VisibleText.Line(e.Key), VisibleText.Line(e.Value))),
+            ];
+        }
+        catch (WireFormatException e)
+        {
+            throw new InvalidOperationException("The job's request context is malformed. Delete the job.", e);
+        }
+    }
+}
+
+/// <summary>An entry of a <see cref="PaxtorRequestContext"/>.</summary>
+internal sealed record ContextRow(string Key, string Value);

@@ -10,7 +10,7 @@ namespace Paxtor.JobQueues;
 /// </remarks>
 internal sealed class HistoryRecorder(QueueStore queue)
 {
-    /// <summary>How often it tries at once while other nodes write too. The counts then wait for the next round.</summary>
+    /// <summary>The most tries in a round while other nodes write too. The counts then wait for the next.</summary>
     private const int MaxTries = 10;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);

@@ -3,7 +3,7 @@ using Paxtor.Foundation.Wire;
 
 namespace Paxtor.JobQueues;
 
-/// <summary>How the attempts of a queue have ended: the last hour by the minute, and the last week by the hour.</summary>
+/// <summary>How a queue's attempts have ended: the last hour by the minute, and the last week by the hour.</summary>
 /// <remarks>It is one value of about 3 KB at most. Times are milliseconds since 1970.</remarks>
 internal sealed class QueueHistory
 {

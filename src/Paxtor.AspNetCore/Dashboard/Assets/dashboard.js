@@ -10,7 +10,8 @@ import {
   nodeLink, number, once, onDraw, patch, patchFocused, place, plain, request, shortName, span, state, table, unknown,
   unreadable, until,
 } from './page.js';
-import { drawQueues, jobsVersion, queuedJobDetail, queueFigures, troubledQueues } from './queues.js';
+import { jobsVersion, queuedJobDetail } from './queued.js';
+import { drawQueues, queueFigures, troubledQueues } from './queues.js';
 import { storedActors, storedState } from './states.js';
 
 const views = {
@@ -36,7 +37,8 @@ function drawPage() {
   patch($('.you'), state.you && ['as seen by ', shortName(state.you.node), state.you.role === 'viewer' && ', read only']);
   patch($('.banner'), connectionProblem());
   const main = $('main');
-  const content = view + (query.get('queue') ?? ''); // Each queue is a page of its own.
+  // Each queue is a page of its own, and so is each part of a long list.
+  const content = [view, query.get('queue'), query.get('after')].join();
   if (main.dataset.view !== content) {
     main.dataset.view = content;
     if (main.contains(document.activeElement)) main.focus(); // The link that was followed is about to go.

@@ -13,9 +13,9 @@ import { polled } from './polled.js';
 
 /** @type {Record<string, Period>} */
 const periods = {
-  hour: { title: 'Hour', series: 'minutes', steps: 60, unit: 'a minute' },
-  day: { title: '24 hours', series: 'hours', steps: 24, unit: 'an hour' },
-  week: { title: '7 days', series: 'hours', steps: 7 * 24, unit: 'an hour' },
+  hour: { title: 'Hour', series: 'minutes', steps: 60, unit: 'per minute' },
+  day: { title: '24 hours', series: 'hours', steps: 24, unit: 'per hour' },
+  week: { title: '7 days', series: 'hours', steps: 7 * 24, unit: 'per hour' },
 };
 
 /** @type {[Outcome, string, string][]} The title of each, and the class of its bars. */
@@ -29,10 +29,10 @@ const times = new Intl.DateTimeFormat([], { hour: '2-digit', minute: '2-digit', 
 const dates = new Intl.DateTimeFormat([],
   { day: 'numeric', month: 'short', hour: '2-digit', minute: '2-digit', hourCycle: 'h23' });
 
-/** @type {(path: string, interval: number) => import('./polled.js').Answer<History>} */
+/** @type {(path: string) => import('./polled.js').Answer<History>} */
 const read = polled();
 /** @param {string} queue Empty for all. */
-const historyOf = (queue) => read(`api/queue-history?key=${encodeURIComponent(queue)}`, 3000);
+const historyOf = (queue) => read(`api/queue-history?key=${encodeURIComponent(queue)}`);
 
 /**
  * Returns the jobs that each queue has completed in the last 24 hours, or undefined until they are known.

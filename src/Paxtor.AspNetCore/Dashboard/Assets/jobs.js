@@ -1,4 +1,5 @@
 // Scheduled jobs: their list, and the history and actions of one.
+import { drawRecurring } from './joblists.js';
 import {
   ago, button, buttons, count, detailLink, empty, facts, h, lockLink, nodeLink, now, plain, span, state, table,
   unknown, unreadable, until,
@@ -19,8 +20,11 @@ const allJobs = () => state.services;
 export function drawJobs() {
   const jobs = allJobs()?.filter((job) => !job.problem);
   const columns = [['Job'], ['Schedule', 'wide'], ['Last run'], ['Next run'], ['Node', 'wide']];
+  const hasQueues = state.queues?.length > 0;
+  const title = h('h1', null, 'Schedules');
+  if (hasQueues && allJobs()?.length === 0) return [title, drawRecurring('')];
   return [
-    h('h1', null, 'Schedules'),
+    title,
     unreadable((allJobs()?.length ?? 0) - (jobs?.length ?? 0), 'jobs'),
     !jobs ? h('p', { class: 'soft' }, unknown()) : jobs.length === 0
       ? empty('No scheduled jobs',
@@ -28,6 +32,7 @@ export function drawJobs() {
         '. It runs on exactly one node each time it is due.')
       : table('Schedules', columns, jobs.map((job) => [
         job.key, jobLink(job), job.schedule, outcomeOf(job), nextRun(job), leaderOf(job)])),
+    hasQueues && drawRecurring(''),
   ];
 }
 

@@ -8,25 +8,27 @@ import { draw, request } from './page.js';
 
 /**
  * Returns a function for a view to call whenever it is drawn. It gives the latest answer for a path, and asks again
- * once that answer is older than the interval, in milliseconds.
+ * once that answer is old enough. A slow answer lasts longer, so that an open page puts little load on the store.
  * @template T
- * @returns {(path: string, interval: number) => Answer<T>}
+ * @returns {(path: string) => Answer<T>}
  */
 export function polled() {
-  /** @type {Answer<T> & { path: string, readAt: number, isLoading?: boolean }} */
-  let latest = { path: '', readAt: -Infinity };
+  /** @type {Answer<T> & { path: string, staleAt: number, isLoading?: boolean }} */
+  let latest = { path: '', staleAt: 0 };
 
   async function read() {
     const mine = latest; // The user may open another view meanwhile.
     mine.isLoading = true;
+    const askedAt = performance.now();
     const { value, problem } = await request(mine.path);
-    Object.assign(mine, { isLoading: false, readAt: performance.now(), value, problem });
+    const life = Math.min(Math.max(1500, 10 * (performance.now() - askedAt)), 20_000);
+    Object.assign(mine, { isLoading: false, staleAt: performance.now() + life, value, problem });
     draw();
   }
 
-  return (path, interval) => {
-    if (latest.path !== path) latest = { path, readAt: -Infinity };
-    if (!latest.isLoading && performance.now() - latest.readAt >= interval) read();
+  return (path) => {
+    if (latest.path !== path) latest = { path, staleAt: 0 };
+    if (!latest.isLoading && performance.now() >= latest.staleAt) read();
     return latest;
   };
 }

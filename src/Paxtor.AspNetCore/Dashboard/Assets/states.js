@@ -5,6 +5,7 @@ import {
 
 /**
  * @typedef {{ format: string, text: string, bytes: number, shownBytes: number, version: number }} StateText
+ * @typedef {StateText & { context: { key: string, value: string }[] }} JobArguments
  * @typedef {{ name: string, schedule: string, due: string, failures: number }} Reminder
  * @typedef {{ value?: StateText, store?: string, reminders: Reminder[], reminderCount: number }} ActorState
  * @typedef {{ keys: string[], isPartial: boolean }} StoredActors
@@ -54,9 +55,9 @@ export function storedState(key, reading) {
 }
 
 /**
- * Draws the part of a queued job's details that has its arguments.
+ * Draws the part of a queued job's details that has its arguments and request context.
  * @param {string} path
- * @param {Reading<StateText | null>} reading
+ * @param {Reading<JobArguments | null>} reading
  */
 export function jobArguments(path, reading) {
   const title = h('h3', null, 'Arguments');
@@ -67,8 +68,14 @@ export function jobArguments(path, reading) {
   return h('section', { key: 'arguments' }, title,
     buttons(h('button', { onclick, 'aria-disabled': reading.isLoading }, answer ? 'Refresh' : 'Show arguments')),
     problemOf(reading),
-    answer && drawText(answer, 'Arguments', 'paxtor queues show'));
+    answer && [drawText(answer, 'Arguments', 'paxtor queues show'), drawContext(answer)]);
 }
+
+/** @param {JobArguments} job */
+const drawContext = ({ context }) => h('section', null, h('h3', null, 'Request context'),
+  context.length === 0 ? h('p', { class: 'soft' }, 'None recorded.')
+    : h('dl', { class: 'context' }, context.map(({ key, value }) =>
+      [h('dt', null, h('code', null, key)), h('dd', null, h('code', null, value))])));
 
 /** @param {ActorState} actor */
 function drawValue({ value, store }) {
@@ -104,7 +111,10 @@ const drawReminders = ({ reminders, reminderCount }) => h('section', null,
 /** @param {ActorState} actor */
 const layOut = (actor) => ({ ...actor, value: actor.value && layOutText(actor.value) });
 
-/** @param {StateText} value */
+/**
+ * @template {StateText} T
+ * @param {T} value
+ */
 function layOutText(value) {
   if (value.format === 'json') value.text = indent(value.text);
   if (value.format === 'binary') value.text = value.text.replace(/../g, '$& ').replace(/.{24}/g, '$&\n');

@@ -154,6 +154,17 @@ public sealed class DashboardGuardTests : IAsyncLifetime
         foreach (string text in texts)
         {
             await SendAsync($"/paxtor/api/queued?key=q/{Uri.EscapeDataString(text)}");
+            foreach (
+                string list in (string[])
+                    [
+                        "state=failed&after=",
+                        "state=failed&after=q/",
+                        "search=a&after=q/",
+                        "state=failing&after=q/",
+                        "state=recurring&after=q/",
+                    ]
+            )
+                await SendAsync($"/paxtor/api/queue-jobs?{list}{Uri.EscapeDataString(text)}");
             foreach (string route in Routes.Where(static r => r.Contains("/api/", StringComparison.Ordinal)))
             {
                 foreach (string parameter in (string[])["key", "search", "node", "offset", "count", "waiting", "state"])

@@ -16,6 +16,7 @@ public sealed class QueueTests(Site site)
     public async Task FailedJob_ShowsMarkupAsText_AndItsArgumentsOnlyWithCanReadState()
     {
         string id = $"id {Markup}\u202e";
+        PaxtorRequestContext.Set($"name {Markup}", $"tenant {Markup}");
         await EnqueueAsync("mail", $"private {Markup}", new() { Id = id, Key = $"key {Markup}" });
         await site.VisitAsync("queues", async page =>
         {
@@ -26,6 +27,9 @@ public sealed class QueueTests(Site site)
             await Row(page, "id <").GetByRole(AriaRole.Link).ClickAsync();
             await page.GetByText("Show arguments").ClickAsync();
             await Assertions.Expect(page.Locator("pre")).ToContainTextAsync([$"private {Markup}", $"error {Markup}"]);
+            await Assertions
+                .Expect(page.Locator(".context code"))
+                .ToHaveTextAsync([$"name {Markup}", $"tenant {Markup}"]);
             await AccessibilityTests.CheckAsync(page);
             await ActionTests.DoAsync(page, "Retry");
             await Assertions.Expect(page.Locator(".done")).ToContainTextAsync($"Requeued id {Markup}");
@@ -38,10 +42,10 @@ public sealed class QueueTests(Site site)
             async page =>
             {
                 await Assertions.Expect(page.GetByText("CanReadState")).ToBeVisibleAsync();
-                await Assertions.Expect(page.GetByRole(AriaRole.Button)).ToHaveAccessibleNameAsync("Close");
+                await Assertions.Expect(page.GetByRole(AriaRole.Button)).ToHaveTextAsync(["Find", "×"]);
                 string api = $"{site.For(DashboardRole.Viewer)}api";
                 Assert.Equal(403, (await page.APIRequest.GetAsync($"{api}/arguments?key={path}")).Status);
-                await page.GetByRole(AriaRole.Button).ClickAsync();
+                await page.GetByRole(AriaRole.Button, new() { Name = "Close" }).ClickAsync();
                 await Assertions.Expect(Row(page, "id <")).ToBeVisibleAsync();
                 await AccessibilityTests.CheckAsync(page);
                 Assert.False(await page.Locator("main").EvaluateAsync<bool>("e => e.scrollWidth > e.clientWidth"));
@@ -91,7 +95,7 @@ public sealed class QueueTests(Site site)
                 await AccessibilityTests.CheckAsync(page);
                 await Row(page, "idle").GetByRole(AriaRole.Link).First.ClickAsync();
                 await Assertions.Expect(Row(page, "broken")).ToHaveCountAsync(50);
-                await Assertions.Expect(main).ToContainTextAsync("The first 50.");
+                await Assertions.Expect(main).ToContainTextAsync("Next page");
                 await ActionTests.DoAsync(page, "Pause", within: main);
                 await ActionTests.DoAsync(page, "Retry all failed", within: main);
                 await Assertions.Expect(main).ToContainTextAsync(new Regex(@"Paused.*60ready.*None\."));
