@@ -42,6 +42,8 @@
       href: guides/queue-recipes.md
     - name: Operate job queues
       href: guides/queue-operations.md
+    - name: Job queues in the dashboard
+      href: guides/queue-dashboard.md
     - name: EF Core outbox
       href: guides/outbox.md
     - name: Actors
