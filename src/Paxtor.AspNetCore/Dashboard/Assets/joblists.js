@@ -65,7 +65,7 @@ export const drawJobList = (queue, shown) => h('section', { key: 'jobs' },
 export const drawRecurring = (queue) => h('section', { key: 'jobs' },
   h('h2', null, queue ? 'Recurring jobs' : 'Recurring jobs in queues'),
   drawPage({ key: queue, state: 'recurring' }, [...nameColumns(queue), ...scheduleColumns],
-    'None. A job appears here once it has been enqueued with a recurring schedule.'));
+    'None. A job appears here once it is declared or enqueued with a recurring schedule.'));
 
 /** @type {(queue: string, search: string) => unknown} The queue is empty for all. */
 export const drawFound = (queue, search) => h('section', { key: 'jobs' },

@@ -64,7 +64,8 @@ export function queueFigures() {
   const completed = completedByQueue();
   return [
     h('a', { key: 'completed', href: '#queues' },
-      h('b', null, completed ? number(sum([...completed.values()])) : '–'), h('span', null, 'jobs completed in 24 h')),
+      h('b', null, completed ? number(sum([...completed.values()])) : '–'),
+      h('span', null, 'jobs completed in 24 h')),
     [...groups.keys()].map((group) => {
       const jobs = sum(queues.map((queue) => jobsIn(queue, group)));
       return h('a', { key: group, href: link('queues', { with: jobs > 0 ? group : '' }) },

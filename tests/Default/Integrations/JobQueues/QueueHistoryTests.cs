@@ -34,6 +34,18 @@ public sealed class QueueHistoryTests : QueueCluster
     }
 
     [Fact]
+    public async Task PostponedAttempt_IsNotCounted_AndAHopelessOneIsGivenUp()
+    {
+        await StartAsync();
+        await AddAsync("later");
+        (await NextAsync()).End.SetException(new PostponeJobException(8 * Hour));
+        await UntilAsync("later", QueuedJobState.Scheduled);
+        await AddAsync("never");
+        (await NextAsync()).End.SetException(new FailJobException("It is hopeless."));
+        await UntilCountedAsync(new AttemptCounts(GivenUp: 1));
+    }
+
+    [Fact]
     public async Task AttemptOfACrashedNode_CountsAsRetried()
     {
         await StartAsync("a");
