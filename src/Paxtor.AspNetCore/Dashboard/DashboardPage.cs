@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.IO.Compression;
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -38,7 +39,7 @@ internal sealed class DashboardPage(
         ("states.js", "text/javascript; charset=utf-8"),
     ];
 
-    private static readonly ConcurrentDictionary<string, (byte[] Content, EntityTagHeaderValue Tag)> Assets = new();
+    private static readonly ConcurrentDictionary<(string File, bool IsCompressed), Asset> Assets = new();
 
     public void Map(RouteGroupBuilder group)
     {
@@ -128,7 +129,11 @@ internal sealed class DashboardPage(
 
     private static Task SendAsync(HttpContext context, string file, string type)
     {
-        (byte[] content, EntityTagHeaderValue tag) = Assets.GetOrAdd(file, ReadAsset);
+        bool isCompressed = context
+            .Request.GetTypedHeaders()
+            .AcceptEncoding.Any(static encoding => encoding.Value == "gzip" && encoding.Quality != 0);
+        (byte[] content, EntityTagHeaderValue tag) = Assets.GetOrAdd((file, isCompressed), ReadAsset);
+        context.Response.Headers.Append(HeaderNames.Vary, HeaderNames.AcceptEncoding);
         context.Response.Headers.CacheControl = "no-cache";
         context.Response.Headers.ETag = tag.ToString();
         if (context.Request.GetTypedHeaders().IfNoneMatch.Any(t => t.Compare(tag, useStrongComparison: false)))
@@ -137,20 +142,22 @@ internal sealed class DashboardPage(
             return Task.CompletedTask;
         }
 
+        if (isCompressed)
+            context.Response.Headers.ContentEncoding = "gzip";
         context.Response.ContentType = type;
         context.Response.ContentLength = content.Length;
         return context.Response.Body.WriteAsync(content, context.RequestAborted).AsTask();
     }
 
-    private static (byte[] Content, EntityTagHeaderValue Tag) ReadAsset(string file)
+    private static Asset ReadAsset((string File, bool IsCompressed) wanted)
     {
-        using Stream stream = typeof(DashboardPage).Assembly.GetManifestResourceStream("dashboard/" + file)!;
-        byte[] content = new byte[stream.Length];
-        stream.ReadExactly(content);
-        return (
-            content,
-            new EntityTagHeaderValue($"\"{Convert.ToHexStringLower(SHA256.HashData(content).AsSpan(0, 8))}\"")
-        );
+        using Stream source = typeof(DashboardPage).Assembly.GetManifestResourceStream("dashboard/" + wanted.File)!;
+        using MemoryStream buffer = new();
+        using (Stream target = wanted.IsCompressed ? new GZipStream(buffer, CompressionLevel.Optimal) : buffer)
+            source.CopyTo(target);
+        byte[] content = buffer.ToArray();
+        string hash = Convert.ToHexStringLower(SHA256.HashData(content).AsSpan(0, 8));
+        return new Asset(content, new EntityTagHeaderValue($"\"{hash}\""));
     }
 
     private async Task FollowAsync(HttpContext context, DashboardRole role)
@@ -196,4 +203,6 @@ internal sealed class DashboardPage(
             query["waiting"] == "1"
         );
     }
+
+    private sealed record Asset(byte[] Content, EntityTagHeaderValue Tag);
 }

@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Net;
 using System.Net.Http.Json;
 using System.Security.Claims;
@@ -285,6 +286,30 @@ public sealed class DashboardEndpointTests : IAsyncLifetime
             using HttpResponseMessage second = await client.SendAsync(again);
             Assert.Equal(HttpStatusCode.NotModified, second.StatusCode);
         }
+    }
+
+    [Theory]
+    [InlineData("br, gzip", true)]
+    [InlineData("gzip;q=0", false)]
+    [InlineData("identity", false)]
+    public async Task Script_IsCompressedOnce_IfTheBrowserAcceptsThat(string accepted, bool isCompressed)
+    {
+        HttpClient client = await StartAsync(
+            "Development",
+            static app =>
+            {
+                app.UseResponseCompression();
+                app.MapPaxtorDashboard();
+            },
+            static services => services.AddResponseCompression()
+        );
+        string plain = await client.GetStringAsync("/paxtor/page.js");
+        client.DefaultRequestHeaders.Add("Accept-Encoding", accepted);
+        using HttpResponseMessage answer = await client.GetAsync("/paxtor/page.js");
+        Assert.Equal(isCompressed ? ["gzip"] : [], answer.Content.Headers.ContentEncoding);
+        Stream body = await answer.Content.ReadAsStreamAsync();
+        using StreamReader text = new(isCompressed ? new GZipStream(body, CompressionMode.Decompress) : body);
+        Assert.Equal(plain, await text.ReadToEndAsync());
     }
 
     [Fact]
