@@ -28,13 +28,13 @@ public sealed class QueueScreenshot(Site site)
             "queues?queue=mail&state=failed",
             async page =>
             {
-                await Assertions.Expect(page.GetByText("Peak")).ToHaveCountAsync(3);
+                await Assertions.Expect(page.Locator(".history b.bad")).ToHaveTextAsync("6");
                 await Assertions.Expect(page.GetByRole(AriaRole.Rowheader)).ToHaveCountAsync(3);
                 await Assertions.Expect(page.Link("3 failed")).ToBeVisibleAsync();
                 await page.ScreenshotAsync(new() { Path = file });
                 Assert.InRange(new FileInfo(file).Length, 1_000, 150_000);
             },
-            look: new Look(1080, 800),
+            look: new Look(1080, 720),
             shop: shop
         );
     }
