@@ -32,11 +32,13 @@ WebApplication app = builder.Build();
 app.MapPaxtorDashboard("/jobs");
 
 // An IClientFilter that writes the job parameter "tenant".
-app.Use(static (http, next) =>
-{
-    PaxtorRequestContext.Set("tenant", http.GetRouteValue("tenant") as string);
-    return next(http);
-});
+app.Use(
+    static (http, next) =>
+    {
+        PaxtorRequestContext.Set("tenant", http.GetRouteValue("tenant") as string);
+        return next(http);
+    }
+);
 
 app.MapPost("/{tenant}/users/{user}", static async (string user, IJobQueue<MethodCall> jobs, IMailer mailer) =>
 {

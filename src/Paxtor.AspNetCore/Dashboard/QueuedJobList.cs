@@ -18,6 +18,9 @@ internal sealed class QueuedJobList(PaxtorNode node, string queue, string state,
     /// <summary>The most queues whose jobs are listed for one page.</summary>
     private const int MaxQueues = 200;
 
+    /// <summary>After so many <see cref="JobPage.Steps"/>, a search continues with the next page.</summary>
+    private const int MaxSteps = 100;
+
     /// <param name="after">The <see cref="JobRowPage.Next"/> of the previous page; empty for the first.</param>
     /// <param name="cancellationToken">Stops reading.</param>
     /// <exception cref="ArgumentException">The name, state, search or cursor is invalid.</exception>
@@ -32,14 +35,16 @@ internal sealed class QueuedJobList(PaxtorNode node, string queue, string state,
 
         (string firstQueue, string? cursor) = ParseCursor(after);
         int queuesRead = 0;
+        int steps = 0;
         foreach (string name in names.SkipWhile(name => string.CompareOrdinal(name, firstQueue) < 0))
         {
             int room = QueuedJobRow.MaxListed - rows.Count;
-            if (room <= 0 || queuesRead == MaxQueues)
+            if (room <= 0 || queuesRead == MaxQueues || steps >= MaxSteps)
                 return new JobRowPage(rows, $"{name}/");
             queuesRead++;
             JobPage page = await ReadQueueAsync(name, name == firstQueue ? cursor : null, room, cancellationToken)
                 .ConfigureAwait(false);
+            steps += page.Steps;
             // One whose id is also its key was already found by the id.
             rows.AddRange(page.Jobs.Where(job => job.Id != search).Select(job => QueuedJobRow.Of(name, job)));
             if (page.Next is not null)

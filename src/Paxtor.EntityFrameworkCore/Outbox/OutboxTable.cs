@@ -23,7 +23,7 @@ internal sealed class OutboxTable
     /// <summary>The mark of a damaged row. A waiting row has 0, a relayed one the milliseconds since 1970.</summary>
     public const long Unreadable = -1;
 
-    private const string EntityName = "PaxtorJobOutbox";
+    public const string EntityName = "PaxtorJobOutbox";
     private const string Sequence = "sequence";
     private const string Id = "id";
     private const string Queue = "queue";

@@ -6,7 +6,8 @@ namespace Paxtor.JobQueues;
 /// <param name="States">Their states.</param>
 /// <param name="Key">Their key; null for all jobs.</param>
 /// <param name="Revision">The store's revision when they were selected. Jobs that are enqueued later stay.</param>
-internal sealed record JobSelection(IReadOnlyList<QueuedJobState> States, string? Key, long Revision)
+/// <param name="Time">Milliseconds since 1970 by then. Only this tells a replacement from a change of state.</param>
+internal sealed record JobSelection(IReadOnlyList<QueuedJobState> States, string? Key, long Revision, long Time)
 {
     /// <summary>Returns, for example, <c>blocked and ready jobs with the key "acme"</c>.</summary>
     public string Describe()
@@ -33,8 +34,12 @@ internal sealed class JobDeletion(QueueClient client, JobSelection selection, Ca
 
     public async ValueTask<DeletedJobs> RunAsync()
     {
-        // In the order of a job's life, since deleting a key's scheduled or ready job makes a blocked one ready.
-        foreach (QueuedJobState state in selection.States.Order())
+        // Deleting a key's scheduled or ready job makes a blocked one ready. So blocked jobs go before the ready ones
+        // if they are selected, and otherwise the ready ones go first.
+        bool keepsBlocked = !selection.States.Contains(QueuedJobState.Blocked);
+        foreach (
+            QueuedJobState state in selection.States.OrderBy(s => keepsBlocked && s == QueuedJobState.Ready ? 0 : s)
+        )
         {
             // Workers take the earliest jobs, and would win each race for those. Backwards, the scan also ends however
             // fast new jobs arrive.
@@ -53,6 +58,8 @@ internal sealed class JobDeletion(QueueClient client, JobSelection selection, Ca
     private static bool HasSchedule(StoredJob job) =>
         job.Stage != JobStage.Failed && (job.Recurrence ?? job.Successor?.Recurrence) is not null;
 
+    private static long EnqueueTimeOf(StoredJob job) => (job.Successor ?? job).Enqueued;
+
     private async ValueTask DeleteAsync(List<(KeyValue Entry, StoredJob Job)> found)
     {
         HashSet<string> later = await FindLaterAsync(found).ConfigureAwait(false);
@@ -62,28 +69,38 @@ internal sealed class JobDeletion(QueueClient client, JobSelection selection, Ca
             if (HasSchedule(job))
                 recurring.Add(job.Id);
             else
-                changes.Add(client.ChangeAsync(job.Id, (now, _) => DeleteIfSelected(now, job.Enqueued), stop));
+                changes.Add(client.ChangeAsync(job.Id, (now, _) => DeleteIfSelected(now, EnqueueTimeOf(job)), stop));
         }
 
         foreach (ValueTask<bool> change in changes)
             deleted += await change.ConfigureAwait(false) ? 1 : 0;
     }
 
-    /// <summary>Returns the ids of the jobs that were enqueued after the selection. Clocks could not tell.</summary>
+    /// <summary>Returns the ids of the jobs that were enqueued or replaced after the selection.</summary>
     private async ValueTask<HashSet<string>> FindLaterAsync(List<(KeyValue Entry, StoredJob Job)> found)
     {
-        string[] changed = [.. found.Where(f => f.Entry.ModRevision > selection.Revision).Select(static f => f.Job.Id)];
+        StoredJob[] changed =
+        [
+            .. found
+                .Where(one => one.Entry.ModRevision > selection.Revision || one.Job.Successor is not null)
+                .Select(static one => one.Job),
+        ];
         var records = await Queue
-            .ReadEachAsync(changed.Select(id => Operation.Get(Queue.Keys.Job(id))))
+            .ReadEachAsync(changed.Select(job => Operation.Get(Queue.Keys.Job(job.Id))))
             .ConfigureAwait(false);
-        return [.. changed.Where((_, i) => records[i].Items.Any(r => r.CreateRevision > selection.Revision))];
+        return [.. changed.Where(IsLater).Select(static job => job.Id)];
+
+        bool IsLater(StoredJob job, int index) =>
+            records[index].Items.Any(record => record.CreateRevision > selection.Revision)
+            || EnqueueTimeOf(job) > selection.Time;
     }
 
     /// <summary>The job may have been started or replaced since it was read.</summary>
     private StoredJob? DeleteIfSelected(StoredJob? job, long enqueued)
     {
         bool isSelected =
-            job?.Enqueued == enqueued
+            job is not null
+            && EnqueueTimeOf(job) == enqueued
             && selection.States.Contains((QueuedJobState)job.Stage)
             && job.Stop != JobStop.Delete
             && !HasSchedule(job);

@@ -7,7 +7,11 @@ namespace Paxtor.JobQueues;
 /// <summary>A part of a list of jobs.</summary>
 /// <param name="Jobs">The jobs. There may be fewer than were requested, or none, before the end of the list.</param>
 /// <param name="Next">An opaque, URL-safe cursor for the next page; null at the end.</param>
-internal sealed record JobPage(IReadOnlyList<QueuedJob> Jobs, string? Next);
+internal sealed record JobPage(IReadOnlyList<QueuedJob> Jobs, string? Next)
+{
+    /// <summary>The steps of a <see cref="JobScan"/> that have read jobs for it, which measure its cost.</summary>
+    public int Steps { get; init; }
+}
 
 /// <summary>Lists the jobs of a queue in pages, for the command and the dashboard. Thread-safe.</summary>
 /// <remarks>
@@ -35,8 +39,10 @@ internal sealed class JobSearch(PaxtorNode node, string queue)
         JobStage.Completed,
     ];
 
-    /// <summary>For the command, whose released order of completed jobs must stay.</summary>
-    public bool ListsCompletedEarliestFirst { get; init; }
+    public string Queue => queue;
+
+    /// <summary>For the command's JSON, whose released order must stay.</summary>
+    public bool ListsEarliestFirst { get; init; }
 
     /// <summary>Lists failed and completed jobs newest first, and others earliest first.</summary>
     /// <param name="state">Null for all: failed, running, ready, blocked, scheduled, and then completed jobs.</param>
@@ -76,8 +82,7 @@ internal sealed class JobSearch(PaxtorNode node, string queue)
         ArgumentOutOfRangeException.ThrowIfGreaterThan(count, MaxCount);
     }
 
-    private bool IsNewestFirst(JobStage stage) =>
-        stage == JobStage.Failed || (stage == JobStage.Completed && !ListsCompletedEarliestFirst);
+    private bool IsNewestFirst(JobStage stage) => !ListsEarliestFirst && stage is JobStage.Failed or JobStage.Completed;
 
     private async ValueTask<JobPage> ScanAsync(
         QueueStore store,
@@ -96,7 +101,7 @@ internal sealed class JobSearch(PaxtorNode node, string queue)
             JobScan scan = new(store, start, key, isBackwards: IsNewestFirst(stage));
             while (!scan.IsDone)
             {
-                if (steps++ == MaxSteps)
+                if (steps == MaxSteps)
                     return new JobPage(jobs, scan.Position.ToText());
 
                 // One job more than fits the page shows whether there is a next one.
@@ -108,10 +113,12 @@ internal sealed class JobSearch(PaxtorNode node, string queue)
                     jobs.Add(QueuedJob.Of(job));
                     lastFound = scan.PositionOf(entry);
                 }
+
+                steps += scan.IsDone ? 0 : 1;
             }
         }
 
-        return new JobPage(jobs, null);
+        return new JobPage(jobs, null) { Steps = steps };
     }
 
     private static async ValueTask<JobPage> ReadRecurringAsync(QueueStore store, byte[] afterId, int count)

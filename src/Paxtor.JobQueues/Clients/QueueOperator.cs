@@ -44,7 +44,7 @@ internal sealed class QueueOperator(PaxtorNode node, JobQueueInfo queue, string 
             .Of(node)
             .ReadAsync(queue.Name, static store => store.ReadAsync(Operation.Get(store.Keys.Queue)), stop)
             .ConfigureAwait(false);
-        return new JobSelection(distinct, key, read.Revision);
+        return new JobSelection(distinct, key, read.Revision, node.Time.GetUtcNow().ToUnixTimeMilliseconds());
     }
 
     /// <summary>Deletes the selected jobs, except recurring ones.</summary>

@@ -7,8 +7,7 @@ namespace Paxtor.JobQueues;
 /// <summary>A queue's handler in the application's services.</summary>
 /// <param name="Type">The type that the application has named.</param>
 /// <param name="UsesInterface">Whether that is <see cref="IJobHandler{TJob}"/>, or takes it in a constructor.</param>
-/// <param name="IsForwarded">Whether a <see cref="HandlerForwarder"/> to it was registered.</param>
-internal sealed record HandlerRegistration(Type Type, bool UsesInterface, bool IsForwarded)
+internal sealed record HandlerRegistration(Type Type, bool UsesInterface)
 {
     private const DynamicallyAccessedMemberTypes Constructors = DynamicallyAccessedMemberTypes.PublicConstructors;
 
@@ -27,14 +26,13 @@ internal sealed record HandlerRegistration(Type Type, bool UsesInterface, bool I
         bool isRegistered = services.Any(service =>
             !service.IsKeyedService && (service.ServiceType == contract || service.ServiceType == typeof(IJobHandler<>))
         );
-        HandlerRegistration handler = new(typeof(THandler), usesInterface, !usesInterface && !isRegistered);
 
         if (!typeof(THandler).IsAbstract)
             services.TryAddScoped<THandler>();
         services.TryAddScoped<HandlerForwarder.Trace>();
-        if (handler.IsForwarded)
+        if (!usesInterface && !isRegistered)
             services.AddScoped<IJobHandler<TJob>, HandlerForwarder<TJob, THandler>>();
-        return handler;
+        return new HandlerRegistration(typeof(THandler), usesInterface);
     }
 
     /// <exception cref="PaxtorConfigurationException">The handler is an interface that nothing implements.</exception>

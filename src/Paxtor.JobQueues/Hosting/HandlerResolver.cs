@@ -24,22 +24,23 @@ internal sealed class HandlerResolver<TJob>(JobQueue queue, HandlerRegistration 
 
     private bool IsDecorated(IServiceProvider scope)
     {
+        // First, so that an error in the handler's own constructor fails the attempt, and the next one checks again.
+        scope.GetRequiredService(handler.Type);
+        HandlerForwarder.Trace trace = scope.GetRequiredService<HandlerForwarder.Trace>();
         IJobHandler<TJob>? found;
         try
         {
             found = scope.GetService<IJobHandler<TJob>>();
         }
-        catch (Exception e) when (!handler.IsForwarded)
+        catch (Exception e) when (trace.Handler != handler.Type)
         {
-            // This throws if the cause lies in the queue's own handler, and the next attempt checks again.
-            scope.GetRequiredService(handler.Type);
             Warn(e);
             return false;
         }
 
         if (found is null or HandlerForwarder || allHandlers.Contains(found.GetType()))
             return false;
-        if (scope.GetRequiredService<HandlerForwarder.Trace>().Handler == handler.Type)
+        if (trace.Handler == handler.Type)
             return true;
         Warn(null);
         return false;

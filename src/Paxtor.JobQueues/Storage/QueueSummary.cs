@@ -16,6 +16,8 @@ internal sealed record QueueSummary(
     long Revision
 )
 {
+    public bool HasOlderWorkers { get; init; }
+
     /// <summary>Also updates the queue's <see cref="QueueStore.Head"/>.</summary>
     public static async ValueTask<QueueSummary> ReadAsync(QueueStore queue)
     {
@@ -54,7 +56,10 @@ internal sealed record QueueSummary(
             OldestAge = TimeSpan.FromMilliseconds(now - oldest),
             BacklogBytes = counts.Size,
         };
-        return new QueueSummary(info, workers, ready, scheduled, read.Revision);
+        return new QueueSummary(info, workers, ready, scheduled, read.Revision)
+        {
+            HasOlderWorkers = Array.Exists(read.Results[0].Items, QueueKeys.IsOlderWriter),
+        };
 
         Operation ReadFirst(JobStage stage) => QueueStore.First(KeyRange.Prefix(keys.Index(stage)), 1);
 

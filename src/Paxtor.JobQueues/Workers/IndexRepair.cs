@@ -5,13 +5,12 @@ namespace Paxtor.JobQueues;
 
 /// <summary>Repairs the indexes of recurring and of failing jobs, a page at a time. On the loop.</summary>
 /// <remarks>
-/// A node of 8f85121c neither adds nor removes their entries. Nodes do not know each other's releases, but such a node
-/// leaves the cluster in the end, so each change of the members is followed by a round through all of the queue's jobs.
+/// A node of 8f85121c neither adds nor removes their entries. So a node makes one round through all of the queue's jobs
+/// when it first has this task, and another when the last such worker has left.
 /// </remarks>
 internal sealed class IndexRepair(QueueStore queue)
 {
     private const int EntriesPerPage = 100;
-    private const int RecordsPerPage = 1_000;
 
     // What is yet to be checked in each range; null for nothing.
     private KeyRange? failing;
@@ -20,11 +19,31 @@ internal sealed class IndexRepair(QueueStore queue)
     private KeyRange? recordsBeforeLetters;
 
     private bool needsRound = true;
+    private bool hadOlderWorkers;
 
-    public void OnMembersChanged() => needsRound = true;
+    /// <summary>It shrinks if the records are too large for a response.</summary>
+    private int recordsPerPage = 1_000;
+
+    public void Notice(bool hasOlderWorkers)
+    {
+        needsRound |= hadOlderWorkers && !hasOlderWorkers;
+        hadOlderWorkers = hasOlderWorkers;
+    }
 
     /// <param name="hasFailingEntries">Those are counted for alerts, so they are checked all the time.</param>
     public async ValueTask StepAsync(bool hasFailingEntries)
+    {
+        try
+        {
+            await RepairPagesAsync(hasFailingEntries).ConfigureAwait(false);
+        }
+        catch (StoreException e)
+        {
+            queue.Report(e); // Even if it lasts, the node must go on to advance the jobs that are due.
+        }
+    }
+
+    private async ValueTask RepairPagesAsync(bool hasFailingEntries)
     {
         if (hasFailingEntries)
             failing = await RemoveStaleAsync(failing ?? KeyRange.Prefix(queue.Keys.Failing)).ConfigureAwait(false);
@@ -66,7 +85,8 @@ internal sealed class IndexRepair(QueueStore queue)
     /// <summary>Checks the first page of the jobs' records, and returns the rest.</summary>
     private async ValueTask<KeyRange?> AddMissingAsync(KeyRange jobs)
     {
-        StorePage page = await StorePage.ReadAsync(queue.Store, jobs, RecordsPerPage).ConfigureAwait(false);
+        StorePage page = await StorePage.ReadAsync(queue.Store, jobs, recordsPerPage).ConfigureAwait(false);
+        recordsPerPage = page.Limit;
         List<Repair> needed = [];
         foreach (KeyValue record in page.Items)
         {

@@ -112,7 +112,6 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
     private async ValueTask RunAsync()
     {
         using IDisposable members = queue.Node.Members!.Observe(InspectSoon);
-        using IDisposable repairs = queue.Node.Members.Observe(indexRepair.OnMembersChanged);
         RetryBackoff backoff = new(queue.Loop.Random);
         while (!isStopped)
         {
@@ -176,6 +175,7 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
         QueueSummary summary = await QueueSummary.ReadAsync(queue).ConfigureAwait(false);
         watch ??= queue.Store.Watch(new WatchRequest(KeyRange.Single(queue.Keys.Signal), summary.Revision + 1), this);
         QueueTelemetry.Publish(queue, [summary.Info]);
+        indexRepair.Notice(summary.HasOlderWorkers);
 
         int rank = Array.IndexOf(summary.Workers, session.Lease.Value);
         if (rank < 0)

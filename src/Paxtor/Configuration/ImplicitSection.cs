@@ -14,7 +14,7 @@ namespace Paxtor.Hosting;
 /// <remarks>
 /// Programs were written for releases in which that call read no section. They may bind it themselves, keep their own
 /// keys in it, or have settings there that never applied. So the callbacks first run without the section, and what they
-/// achieve by themselves is kept: a node that could start still starts, with the same cluster and data.
+/// achieve by themselves is kept: a node that could start still starts, and one whose code selects a cluster keeps it.
 /// </remarks>
 internal sealed class ImplicitSection(IServiceProvider services) : IOptionsFactory<PaxtorOptions>
 {
@@ -49,6 +49,14 @@ internal sealed class ImplicitSection(IServiceProvider services) : IOptionsFacto
 
     private ConfigurationBinding Binding => new(Options.DefaultName, section, nodeSections);
 
+    /// <summary>
+    /// Whether the section has a setting that no such program knows. Then mistakes stay errors, since ignoring them
+    /// could make a tool take work.
+    /// </summary>
+    private bool HasNewSetting =>
+        section[nameof(PaxtorOptions.TakesWork)] is not null
+        || section[nameof(PaxtorOptions.MaxQueueWorkers)] is not null;
+
     public PaxtorOptions Create(string name)
     {
         if (name != Options.DefaultName || IsBoundElsewhere())
@@ -67,7 +75,7 @@ internal sealed class ImplicitSection(IServiceProvider services) : IOptionsFacto
         {
             return CreateLeniently(ofCode);
         }
-        catch (OptionsValidationException e) when (codeSuffices)
+        catch (OptionsValidationException e) when (codeSuffices && !HasNewSetting)
         {
             ofCode.Sources.Findings.Warnings.Add(
                 $"The node ignores the whole section {section.Path}, because it could not start with it. "
@@ -75,7 +83,7 @@ internal sealed class ImplicitSection(IServiceProvider services) : IOptionsFacto
             );
             return ofCode;
         }
-        catch (OptionsValidationException e)
+        catch (OptionsValidationException e) when (SelectsCluster(ofCode))
         {
             string note =
                 "The code selects the voters or the engine, so the node reads no names, addresses, credentials, "
@@ -123,9 +131,14 @@ internal sealed class ImplicitSection(IServiceProvider services) : IOptionsFacto
             Binding.Configure(options);
 
         SettingFindings findings = options.Sources.Findings;
-        List<string> warnings = [.. findings.Errors, .. findings.Tolerated];
+        List<string> warnings = [.. findings.Tolerated];
+        if (!HasNewSetting)
+        {
+            warnings.InsertRange(0, findings.Errors);
+            findings.Errors.Clear();
+        }
+
         List<IConfigurationSection> unknownKeys = [.. options.Sources.UnknownKeys];
-        findings.Errors.Clear();
         findings.Tolerated.Clear();
         options.Sources.UnknownKeys.Clear();
         RunCallbacks(Options.DefaultName, options);

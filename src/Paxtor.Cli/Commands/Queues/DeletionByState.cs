@@ -64,9 +64,9 @@ internal sealed class DeletionByState
     private static string Warning(JobQueueInfo queue, JobSelection selection)
     {
         long?[] counts = [.. selection.States.Select(state => CountOf(queue, state))];
-        string most = selection.Key is null && !counts.Contains(null) ? $", at most {counts.Sum()}" : "";
+        string count = selection.Key is null && !counts.Contains(null) ? $", currently {counts.Sum()}" : "";
         string blocked = LeavesBlocked(queue, selection) ? " Blocked jobs of their keys will then run." : "";
-        return $"This permanently deletes all {selection.Describe()} of the queue {queue.Name}{most}. "
+        return $"This permanently deletes all {selection.Describe()} of the queue {queue.Name}{count}. "
             + $"Recurring jobs are kept.{blocked}";
     }
 

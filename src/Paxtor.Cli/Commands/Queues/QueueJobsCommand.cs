@@ -16,7 +16,9 @@ internal static class QueueJobsCommand
     private const string Recurring = "recurring";
 
     private const string Description = """
-        Lists the jobs of a queue by state: failed jobs newest first, and others earliest first.
+        Lists the jobs of a queue by state: failed and completed jobs newest first, and others earliest first.
+
+        With --json, all are earliest first, unless --newest or --key is given.
 
         --state recurring lists the recurring jobs with their last result and next run. One that fails keeps its
         schedule, so it is not among the failed jobs: --state failing lists those. A job that changes meanwhile may be
@@ -47,13 +49,22 @@ internal static class QueueJobsCommand
             int.TryParse(text, out int count) && count is >= 1 and <= MaxLimit
         );
         Option<bool> json = Output.JsonOption();
-        return QueueArguments.Set(new("jobs", Description) { only, key, limit, json }, async (call, queue) =>
+        Option<bool> newest = new("--newest")
+        {
+            Description = "List failed and completed jobs newest first with --json too.",
+            Arity = ArgumentArity.Zero,
+        };
+        return QueueArguments.Set(new("jobs", Description) { only, key, limit, json, newest }, async (call, queue) =>
         {
             string? wanted = call.Get(only);
+            JobSearch search = new(call.Node, queue.Name)
+            {
+                ListsEarliestFirst = call.Get(json) && !call.Get(newest) && call.Get(key) is null,
+            };
             List<QueuedJob> jobs = [];
             foreach (string state in wanted is null ? states : [wanted])
             {
-                IAsyncEnumerable<QueuedJob> listed = List(call, queue.Name, state, call.Get(key), call.Get(limit));
+                IAsyncEnumerable<QueuedJob> listed = List(call, search, state, call.Get(key), call.Get(limit));
                 jobs.AddRange(await TakeAsync(listed, state, call.Get(limit), call.Stop).ConfigureAwait(false));
             }
 
@@ -79,13 +90,18 @@ internal static class QueueJobsCommand
             QueuesView.PrintJobs(jobs);
     }
 
-    private static IAsyncEnumerable<QueuedJob> List(ClientCall call, string queue, string state, string? key, int limit)
+    private static IAsyncEnumerable<QueuedJob> List(
+        ClientCall call,
+        JobSearch search,
+        string state,
+        string? key,
+        int limit
+    )
     {
-        JobSearch search = new(call.Node, queue) { ListsCompletedEarliestFirst = true };
         int count = Math.Min(limit + 1, JobSearch.MaxCount);
         IAsyncEnumerable<QueuedJob> jobs = state switch
         {
-            Failing => call.Node.GetJobQueues().ListFailingJobsAsync(queue, call.Stop),
+            Failing => call.Node.GetJobQueues().ListFailingJobsAsync(search.Queue, call.Stop),
             Recurring => ReadPagesAsync(after => search.ListRecurringAsync(after, JobSearch.MaxCount, call.Stop)),
             _ => ReadPagesAsync(after => search.FindAsync(QueueArguments.StateOf(state), key, after, count, call.Stop)),
         };

@@ -109,6 +109,10 @@ public sealed class QueuesCommandTests
             ["blocked", "ready", "new"],
             JsonDocument.Parse(json).RootElement.EnumerateArray().Select(static j => j.GetProperty("id").GetString())
         );
+        const string First = "paxtor queues jobs mail --state failed --limit 1";
+        Assert.Contains("\"old\"", await single.ExpectAsync(0, $"{First} --json", "more failed"));
+        Assert.Contains("\"new\"", await single.ExpectAsync(0, $"{First} --json --newest", "more failed"));
+        Assert.Contains("\nnew ", await single.ExpectAsync(0, First, "more failed"));
         await single.ExpectAsync(64, "paxtor queues delete mail --state ready </dev/null", "Use --yes");
         string deleted = await single.ExpectAsync(
             0,

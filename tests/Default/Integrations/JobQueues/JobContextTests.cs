@@ -1,7 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Paxtor.Coordination;
 
 namespace Paxtor.JobQueues.Tests;
 
@@ -108,9 +107,7 @@ public sealed class JobContextTests : QueueCluster
     {
         PaxtorRequestContext.Set("tenant", "acme");
         await AddAsync("later", schedule: Schedule.In(24 * Hour));
-        PaxtorNode older = await Cluster.StartNodeAsync("older", static o => o.Patient());
-        await older.Locks.AcquireAsync("has a session");
-        await NodeQueues.Of(older).ReadAsync(Name, RegisterAsync, default);
+        await StartOlderWorkerAsync(valueBytes);
 
         await Wait.UntilAsync(async () =>
         {
@@ -119,12 +116,5 @@ public sealed class JobContextTests : QueueCluster
         });
         await Cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
         Assert.Equal(1, Log.CountOf(OlderWorker));
-
-        ValueTask<TransactionResult> RegisterAsync(QueueStore queue)
-        {
-            LeaseId lease = queue.Node.Sessions.Valid!.Lease;
-            StoreKey key = queue.Keys.Workers.Append(QueueKeys.Number(lease.Value));
-            return queue.Store.CommitAsync(Transaction.Of(Operation.Put(key, new byte[valueBytes], lease)));
-        }
     }
 }

@@ -63,6 +63,39 @@ public sealed class JobDeletionTests : QueueCluster
     }
 
     [Fact]
+    public async Task JobThatIsReplacedAfterTheSelection_Stays_EvenIfItsPredecessorRuns()
+    {
+        await StartAsync(configure: static o => o.Workers = 1);
+        await AddAsync("running");
+        await NextAsync();
+        await AddAsync("ready");
+        QueueOperator ada = await OperatorAsync();
+        JobSelection confirmed = await ada.SelectAsync([QueuedJobState.Ready, QueuedJobState.Running], null, default);
+        await Cluster.AdvanceAsync(Hour);
+        await AddAsync("corrected", new EnqueueOptions { Id = "running", Replace = true });
+        await AddAsync("corrected", new EnqueueOptions { Id = "ready", Replace = true });
+
+        Assert.Equal(new DeletedJobs(0, 0), await ada.DeleteAllAsync(confirmed, default));
+    }
+
+    [Fact]
+    public async Task BlockedJob_StaysUnlessItIsSelected_AlthoughItBecomesReady()
+    {
+        await StartAsync();
+        await AddAsync("retried", "acme");
+        await AddAsync("blocked", "acme");
+        (await NextAsync("retried")).Throw("Not yet.");
+        await UntilAsync("retried", QueuedJobState.Scheduled);
+        await Queues.PauseAsync(Name);
+        QueueOperator ada = await OperatorAsync();
+
+        JobSelection both = await ada.SelectAsync([QueuedJobState.Scheduled, QueuedJobState.Ready], null, default);
+
+        Assert.Equal(new DeletedJobs(1, 0), await ada.DeleteAllAsync(both, default));
+        Assert.Equal(QueuedJobState.Ready, (await JobAsync("blocked")).State);
+    }
+
+    [Fact]
     public async Task RunningJob_IsToldToStop_AndCountedOnce()
     {
         await StartAsync();

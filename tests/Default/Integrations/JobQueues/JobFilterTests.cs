@@ -144,12 +144,15 @@ public sealed class JobFilterTests : QueueCluster
         Assert.Equal(isDecorated, Log.Has(Skipped));
     }
 
-    [Fact]
-    public async Task ReplacedRegistration_DoesNotReplaceTheHandler_AndIsReported()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task ReplacedRegistration_DoesNotReplaceTheHandler_AndIsReported(bool canBeBuilt)
     {
-        await StartAsync(add: services =>
-            services.Replace(ServiceDescriptor.Scoped<IJobHandler<Work>>(_ => new Decorator(null!, steps)))
+        ServiceDescriptor other = ServiceDescriptor.Scoped<IJobHandler<Work>>(_ =>
+            canBeBuilt ? new Decorator(null!, steps) : throw new InvalidOperationException("There is no request.")
         );
+        await StartAsync(add: services => services.Replace(other));
         await AddAsync("a");
 
         await NextAsync("a");

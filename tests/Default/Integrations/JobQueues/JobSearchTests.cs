@@ -159,8 +159,11 @@ public sealed class JobSearchTests : QueueCluster
         await StartAsync();
         await Wait.UntilAsync(async () => (await IndexedAsync()).SequenceEqual([id]));
 
-        await using (await Cluster.StartNodeAsync("older", o => o.Patient(), Log))
+        await using (await StartOlderWorkerAsync())
+        {
+            await Cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
             await CommitAsync(damage);
+        }
 
         await Wait.UntilAsync(async () => (await IndexedAsync()).SequenceEqual([id]));
         Assert.Equal([id], await RecurringAsync(50));

@@ -22,6 +22,17 @@ public sealed class OutboxModelTests
     }
 
     [Fact]
+    public void Convention_WithKeySequences_IsRefused_RatherThanLeavingTheKeyWithoutOne()
+    {
+        Exception e = Assert.Throws<InvalidOperationException>(() => ScriptOf<WithKeySequences>("PostgreSQL"));
+        Assert.Contains("at the end of OnModelCreating", e.Message);
+    }
+
+    [Fact]
+    public void Convention_LeavesACustomizedTableAlone() =>
+        Assert.Contains("other.paxtor_outbox", ScriptOf<Customized>("PostgreSQL")[0]);
+
+    [Fact]
     public void Table_OfARelease_NeedsNoMigration() =>
         Assert.Equal(
             [
@@ -105,7 +116,7 @@ public sealed class OutboxModelTests
             base.OnModelCreating(modelBuilder.AddJobOutbox());
     }
 
-    public sealed class ByConvention(DbContextOptions options) : Notes(options)
+    public class ByConvention(DbContextOptions options) : Notes(options)
     {
         protected override void ConfigureConventions(ModelConfigurationBuilder configurationBuilder) =>
             configurationBuilder.AddJobOutbox();
@@ -115,6 +126,21 @@ public sealed class OutboxModelTests
             base.OnModelCreating(modelBuilder);
             foreach (IMutableEntityType type in modelBuilder.Model.GetEntityTypes())
                 Isolate(modelBuilder.Entity(type.ClrType));
+        }
+    }
+
+    public sealed class WithKeySequences(DbContextOptions options) : ByConvention(options)
+    {
+        protected override void OnModelCreating(ModelBuilder modelBuilder) =>
+            base.OnModelCreating(modelBuilder.UseKeySequences());
+    }
+
+    public sealed class Customized(DbContextOptions options) : ByConvention(options)
+    {
+        protected override void OnModelCreating(ModelBuilder modelBuilder)
+        {
+            base.OnModelCreating(modelBuilder);
+            modelBuilder.AddJobOutbox(schema: "other");
         }
     }
 

@@ -85,6 +85,16 @@ public sealed class ServiceCollectionTests
     }
 
     [Theory]
+    [InlineData("false", "0", "Paxtor:MaxQueueWorkers")]
+    [InlineData("never", "1", "Paxtor:TakesWork")]
+    public void EngineFromTheCallback_NeverTakesWorkBecauseOfAMistake(string takesWork, string workers, string wrong)
+    {
+        HostApplicationBuilder builder = Builder(("Paxtor:TakesWork", takesWork), ("Paxtor:MaxQueueWorkers", workers));
+        builder.Services.AddPaxtor(static o => o.UsePostgreSql(Shop));
+        Assert.Contains(wrong, Assert.ThrowsAny<Exception>(() => builder.Settings()).Message);
+    }
+
+    [Theory]
     [InlineData("PostgreSql:ConnectionString", Shop)]
     [InlineData("Etcd:Endpoints", Etcd)]
     public void EngineThatIsGivenItsSection_CausesNoWarning(string key, string value)
