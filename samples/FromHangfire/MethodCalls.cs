@@ -7,7 +7,7 @@ using Paxtor.JobQueues;
 
 namespace FromHangfire;
 
-/// <summary>A call of a public method as a job. Copy this file to keep calls that were written for Hangfire.</summary>
+/// <summary>A call of a public method as a job. <see cref="BackgroundJobs"/> enqueues one.</summary>
 /// <remarks>
 /// It needs reflection, so it does not work with trimming. As with Hangfire, whoever can write to the queue can make
 /// the workers call any public method.
@@ -23,10 +23,10 @@ public sealed record MethodCall(string Type, string Method, JsonElement[] Argume
     /// <summary>Stores a call on a service, which each attempt gets from its own scope.</summary>
     public static MethodCall Of<TService>(Expression<Action<TService>> call) => Read(call);
 
-    /// <summary>Stores a call on a variable or field, of which only the declared type counts, or a static call.</summary>
-    public static MethodCall Of(Expression<Action> call) => Read(call);
+    /// <summary>Stores a call of an async method on a service.</summary>
+    public static MethodCall Of<TService>(Expression<Func<TService, Task>> call) => Read(call);
 
-    /// <summary>Stores any lambda whose body is a call, such as an <c>Expression&lt;Func&lt;Task&gt;&gt;</c>.</summary>
+    /// <summary>Stores any lambda whose body is a call. Of a captured target, only the declared type counts.</summary>
     public static MethodCall Read(LambdaExpression lambda)
     {
         if (lambda.Body is not MethodCallExpression { Method: { IsPublic: true, IsGenericMethod: false } } call)

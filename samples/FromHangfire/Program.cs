@@ -43,12 +43,11 @@ app.Use(
 app.MapPost("/{tenant}/users/{user}", static async (string user, IJobQueue<MethodCall> jobs, IMailer mailer) =>
 {
     // BackgroundJob.Enqueue<IMailer>(x => x.SendAsync(new Mail(user, "Welcome"), CancellationToken.None));
-    await jobs.EnqueueAsync(MethodCall.Of<IMailer>(x => x.SendAsync(new Mail(user, "Welcome"), default)));
+    await jobs.EnqueueAsync<IMailer>(x => x.SendAsync(new Mail(user, "Welcome"), default));
 
     // BackgroundJob.Schedule(() => mailer.SendAsync(tips, CancellationToken.None), TimeSpan.FromSeconds(2));
     Mail tips = new(user, "Tips");
-    EnqueueOptions later = new() { Schedule = Schedule.In(TimeSpan.FromSeconds(2)) };
-    await jobs.EnqueueAsync(MethodCall.Of(() => mailer.SendAsync(tips, default)), later);
+    await jobs.EnqueueAsync(() => mailer.SendAsync(tips, default), Schedule.In(TimeSpan.FromSeconds(2)));
     return Results.Accepted();
 });
 await app.RunAsync();

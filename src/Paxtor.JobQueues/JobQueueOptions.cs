@@ -42,7 +42,7 @@ public sealed class JobQueueOptions
     public TimeSpan BackOff { get; set; } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// The longest delay before a retry, up to 45 days. The default is 1 hour, or <see cref="BackOff"/> if that is more.
+    /// The longest delay before a retry, up to 45 days. The default is 1 hour, or a longer <see cref="BackOff"/>.
     /// </summary>
     /// <remarks>A recurring job is retried by its next due time at the latest.</remarks>
     public TimeSpan MaxBackOff

@@ -29,8 +29,8 @@ internal static partial class QueueLog
     [LoggerMessage(
         EventId = 701,
         Level = LogLevel.Error,
-        Message = "The job {Job} of the queue {Queue} failed, and this run is not retried. To run it again, use "
-            + "'paxtor queues retry'. {Reason}"
+        Message = "The job {Job} of the queue {Queue} failed, and this run is not retried. To run it again, pass "
+            + "its queue and id to 'paxtor queues retry'. {Reason}"
     )]
     public static partial void GivenUp(ILogger log, Exception? error, string job, string queue, string reason);
 

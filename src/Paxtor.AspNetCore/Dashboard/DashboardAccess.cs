@@ -16,7 +16,7 @@ internal sealed class DashboardAccess(PaxtorDashboardOptions options, PaxtorNode
     /// <summary>The sentence for those who may not look.</summary>
     public const string Remedy =
         "Access to the dashboard is denied. To grant access, call app.MapPaxtorDashboard(…).RequireAuthorization(), "
-        + "or set RoleOf in its options.";
+        + "or set RoleOf in its options to a function that checks the user.";
 
     /// <summary>Returns the role of the user; null if he may not even look.</summary>
     public DashboardRole? RoleOf(HttpContext context)

@@ -37,9 +37,10 @@ internal sealed class JobDeletion(QueueClient client, JobSelection selection, Ca
         // Deleting a key's scheduled or ready job makes a blocked one ready. So blocked jobs go before the ready ones
         // if they are selected, and otherwise the ready ones go first.
         bool keepsBlocked = !selection.States.Contains(QueuedJobState.Blocked);
-        foreach (
-            QueuedJobState state in selection.States.OrderBy(s => keepsBlocked && s == QueuedJobState.Ready ? 0 : s)
-        )
+        IEnumerable<QueuedJobState> states = selection
+            .States.OrderByDescending(state => keepsBlocked && state == QueuedJobState.Ready)
+            .ThenBy(static state => state);
+        foreach (QueuedJobState state in states)
         {
             // Workers take the earliest jobs, and would win each race for those. Backwards, the scan also ends however
             // fast new jobs arrive.

@@ -68,7 +68,7 @@ internal sealed class JobSearch(PaxtorNode node, string queue)
         return NodeQueues.Of(node).ReadAsync(queue, s => ScanAsync(s, stages, from, key, count), cancellationToken);
     }
 
-    /// <summary>Lists the recurring jobs in all states, by id. For the parameters, see <see cref="FindAsync"/>.</summary>
+    /// <summary>Lists the recurring jobs in all states, by id, in pages like <see cref="FindAsync"/>.</summary>
     public Task<JobPage> ListRecurringAsync(string? after, int count, CancellationToken cancellationToken)
     {
         CheckCount(count);

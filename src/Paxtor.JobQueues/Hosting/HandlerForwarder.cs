@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Paxtor.JobQueues;
 
-/// <summary>What <c>AddJobQueue</c> registers as <see cref="IJobHandler{TJob}"/>, so that it can be decorated.</summary>
+/// <summary>What <c>AddJobQueue</c> registers as <see cref="IJobHandler{TJob}"/>, for decorators to wrap.</summary>
 /// <remarks>A factory that returned the handler itself would make each scope dispose it, even a singleton.</remarks>
 internal abstract class HandlerForwarder
 {

@@ -46,7 +46,8 @@ function omitted(missing) {
   const names = missing.slice(0, 3).map(shortName);
   if (missing.length > names.length) names.push(count(missing.length - names.length, 'more node'));
   return h('p', { class: 'soft more' }, `No recent data from ${list(names)}. `, state.cluster?.engine
-    ? `With ${state.cluster.engine}, a node reports only if it is up to date and reachable at its Listen address.`
+    ? `With ${state.cluster.engine}, the charts of the last 5 minutes include another node only if it is up to date `
+      + 'and has a reachable Listen address. Locks and jobs work without one.'
     : 'A node reports only if it is up to date and connected to a voter that is.');
 }
 

@@ -258,7 +258,7 @@ public sealed class DeclaredJobTests : QueueCluster
     private static string Text(IEnumerable<(string Id, Schedule Schedule)> jobs) =>
         string.Join(", ", jobs.Select(static job => $"{job.Id} {job.Schedule}").Order(StringComparer.Ordinal));
 
-    /// <summary>Starts an instance, and waits for its first changes: it declares a marker after its other jobs.</summary>
+    /// <summary>Starts an instance, and waits for a marker that it declares after its other jobs.</summary>
     private async Task<IHost> StartWithAsync(params (string Id, Schedule Schedule)[] jobs)
     {
         string node = $"node{Interlocked.Increment(ref starts)}";
