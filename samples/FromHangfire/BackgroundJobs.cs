@@ -1,4 +1,5 @@
 using System.Linq.Expressions;
+using Paxtor;
 using Paxtor.JobQueues;
 
 namespace FromHangfire;
