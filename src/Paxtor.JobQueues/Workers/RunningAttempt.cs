@@ -29,15 +29,15 @@ internal sealed class RunningAttempt(QueueStore queue, JobQueueOptions options, 
     public StoredJob Job => claim.Job!;
 
     /// <summary>What the handler is told.</summary>
-    public JobAttempt Info { get; } =
-        new()
+    public JobAttempt Info =>
+        field ??= new JobAttempt
         {
             Queue = queue.Keys.Name,
-            Id = claim.Job!.Id,
-            Key = claim.Job.Key.Length == 0 ? null : claim.Job.Key,
-            Due = StoredTime.Read(claim.Job.Due),
-            Number = claim.Job.Attempts,
-            IsLast = options.RetryPolicy.IsExhaustedBy(claim.Job.Attempts),
+            Id = Job.Id,
+            Key = Job.Key.Length == 0 ? null : Job.Key,
+            Due = StoredTime.Read(Job.Due),
+            Number = Job.Attempts,
+            IsLast = options.RetryPolicy.IsExhaustedBy(Job.Attempts),
             Token = session.TokenBase + claim.Revision,
         };
 

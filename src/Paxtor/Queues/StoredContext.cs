@@ -22,7 +22,8 @@ internal static class StoredContext
     public static (string TraceParent, byte[]? Context) Decode(StoredJobProto job)
     {
         string field = job.TraceParent;
-        if (field.Split(' ') is not [string traceParent, string hash, string context])
+        string[] parts = field.Contains(' ', StringComparison.Ordinal) ? field.Split(' ') : [];
+        if (parts is not [string traceParent, string hash, string context])
             return (field, job.HasEmptyContext ? [] : null);
         try
         {
