@@ -41,7 +41,7 @@ public sealed class UndefinedEnumTests
         const string Results =
             "AttachResult ExitKind LockStatus OperationKind PoolMemberKind ScheduledJobOutcome ScheduledJobTrigger "
             + "SessionLoss SessionState StartAnswerKind WatchEventKind RaftMembershipAction RaftPeerState "
-            + "RaftProposeResult RaftReadResult RaftRole";
+            + "QueuedJobOutcome RaftProposeResult RaftReadResult RaftRole";
         const string GuardNothing =
             "QueuedJobState SortTarget RaftEntryKind RaftMessageType CrashNoticeDelivery NodeEndKind StoreFault";
         Type[] all =
