@@ -29,7 +29,7 @@ internal sealed partial class NodeRuntime
     public NodeRuntime(NodeSettings settings, ILoggerFactory loggers)
     {
         this.settings = settings;
-        this.loggers = settings.IsSoleVoterInDevelopment ? new QuietStart(loggers) : loggers;
+        this.loggers = settings.StartsQuietly ? new QuietStart(loggers) : loggers;
         Log = loggers.CreateLogger("Paxtor.Node");
         Failure = new(settings.Name, settings.Options.OnFatal, NodeFailure.PatienceOf(settings.Session.Margin), Log);
         Shutdown = new NodeShutdown(this);
@@ -111,7 +111,7 @@ internal sealed partial class NodeRuntime
             : settings.IsVoter ? "client that can become a voter"
             : Engine.IsExternal ? $"client of {Engine.Name}"
             : "client";
-        LogLevel level = settings.IsSoleVoterInDevelopment ? LogLevel.Debug : LogLevel.Information;
+        LogLevel level = settings.StartsQuietly ? LogLevel.Debug : LogLevel.Information;
         LogStarted(Log, level, settings.Name, kind, settings.Cluster);
     }
 

@@ -9,7 +9,9 @@ namespace Paxtor.Cli.Commands;
 internal static class SessionsCommand
 {
     private const string Description = """
-        Lists the sessions of the nodes, with the locks that they hold or await, and marks those that take no work.
+        Lists the sessions of the nodes, with the locks that they hold or await.
+
+        A node whose setting TakesWork is false is marked.
 
         Exit codes: 0 listed; 64 usage error; 69 no quorum; 78 invalid configuration.
 

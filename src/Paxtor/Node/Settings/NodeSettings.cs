@@ -61,8 +61,11 @@ internal sealed class NodeSettings
     /// <summary>Whether the node is the whole cluster of a test host.</summary>
     public bool IsSoleVoterOfTest { get; init; }
 
-    /// <summary>Whether the node is the whole cluster of a host in Development.</summary>
+    /// <summary>Whether the node is the whole cluster, in Development.</summary>
     public bool IsSoleVoterInDevelopment { get; init; }
+
+    /// <summary>Whether its start would crowd an application's log. Aspire's voter has a log of its own.</summary>
+    public bool StartsQuietly => IsSoleVoterInDevelopment && HasHost;
 
     /// <summary>Whether the program has given the node no logger.</summary>
     public bool HasNoLog { get; set; }

@@ -16,6 +16,8 @@ public sealed class PublicCallTests : IDisposable
         ["IDownHandler"] = Callback,
         ["IExitHandler"] = Callback,
         ["IJobHandler"] = Callback,
+        ["IQueuedJobFilter"] = Callback,
+        ["QueuedJobContext"] = "Only a job filter calls it, and that runs without a synchronization context.",
         ["IProcessBody"] = Callback,
         ["IProcessStart"] = Callback,
         ["IProcessStop"] = Callback,
