@@ -25,7 +25,9 @@ internal sealed class SingletonCheck(string cluster, IServiceProvider services, 
         {
             SingletonStatus status = runner.Status;
             SingletonRegistration singleton = runner.Registration;
-            data[singleton.Key.ToString()] = Describe(status);
+            data[singleton.Key.ToString()] = runner.TakesWork
+                ? Describe(status)
+                : "does not run here: Paxtor:TakesWork is false";
             if (status.Phase == SingletonPhase.LacksServices)
                 failing.Add($"{singleton} {Describe(status)}.");
             if (status.Run?.Problem is { } problem)
@@ -77,7 +79,6 @@ internal sealed class SingletonCheck(string cluster, IServiceProvider services, 
             SingletonPhase.Scheduled => $"has no further due time, token {status.Token}",
             SingletonPhase.BackingOff => "failed here; pauses",
             SingletonPhase.LacksServices => "cannot run here: its constructor needs a missing service",
-            SingletonPhase.TakesNoWork => "does not run here: Paxtor:TakesWork is false",
             SingletonPhase.Stopped => "stopped",
             _ => "waits for its turn",
         };

@@ -37,8 +37,6 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
         work = new ServiceWork(registration, services.GetRequiredService<IServiceScopeFactory>(), log);
         // The node is made before this object, so that the container disposes it later.
         hosted = services.FindNode(registration.Cluster) ?? throw SingletonRules.NoNode(registration);
-        if (!hosted.TakesWork)
-            phaseWithoutElector = SingletonPhase.TakesNoWork;
         if (registration.Schedule is { } schedule)
             Node.Admin.Jobs.Register(registration.Key, schedule);
     }
@@ -49,6 +47,8 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
 
     /// <summary>The state of the singleton on this node. Thread-safe.</summary>
     public SingletonStatus Status => Volatile.Read(ref elector)?.Status ?? new SingletonStatus(phaseWithoutElector);
+
+    public bool TakesWork => hosted.TakesWork;
 
     /// <exception cref="PaxtorConfigurationException">
     /// The same service would also run on every node, or it needs a missing service and the settings are strict.

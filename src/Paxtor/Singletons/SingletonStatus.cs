@@ -23,9 +23,6 @@ internal enum SingletonPhase
 
     /// <summary>The node cannot create the service, and does not ask for the ownership.</summary>
     LacksServices,
-
-    /// <summary>The node takes no work, and does not ask for the ownership.</summary>
-    TakesNoWork,
 }
 
 /// <summary>The state of a singleton on this node, for health checks.</summary>
