@@ -171,4 +171,13 @@ internal static partial class QueueLog
         Message = "Deleted the recurring job {Job} of the queue {Queue}, which no running instance declares."
     )]
     public static partial void DeclarationRemoved(ILogger log, string job, string queue);
+
+    [LoggerMessage(
+        EventId = 719,
+        Level = LogLevel.Warning,
+        Message = "The recurring job {Job} of the queue {Queue}, and perhaps others, was changed by an older version "
+            + "of Paxtor. If that replaced it for another tenant or user, it still runs with the PaxtorRequestContext "
+            + "of the earlier enqueue. To be sure, enqueue it again with Replace."
+    )]
+    public static partial void EarlierContext(ILogger log, string job, string queue);
 }

@@ -17,6 +17,7 @@ internal sealed class OlderNodes(QueueStore queue)
     private LeaseId[] reported = [];
     private bool isChecking;
     private bool hasReportedUnknownContext;
+    private bool hasReportedEarlierContext;
 
     /// <summary>From the first job with a context on, keeps looking for older workers, which may join later.</summary>
     public void OnEnqueue(StoredJob job)
@@ -30,10 +31,17 @@ internal sealed class OlderNodes(QueueStore queue)
     public void OnAttempt(StoredJob job)
     {
         OnEnqueue(job);
-        if (job.Context is not null || hasReportedUnknownContext)
-            return;
-        hasReportedUnknownContext = true;
-        QueueLog.UnknownContext(queue.Log, job.Id, queue.Keys.Name);
+        if (job.Context is null && !hasReportedUnknownContext)
+        {
+            hasReportedUnknownContext = true;
+            QueueLog.UnknownContext(queue.Log, job.Id, queue.Keys.Name);
+        }
+
+        if (job.MayHaveEarlierContext && !hasReportedEarlierContext)
+        {
+            hasReportedEarlierContext = true;
+            QueueLog.EarlierContext(queue.Log, job.Id, queue.Keys.Name);
+        }
     }
 
     private async ValueTask RunAsync()

@@ -24,7 +24,7 @@ internal static class StoredContext
         string field = job.TraceParent;
         string[] parts = field.Contains(' ', StringComparison.Ordinal) ? field.Split(' ') : [];
         if (parts is not [string traceParent, string hash, string context])
-            return (field, job.HasEmptyContext ? [] : null);
+            return (field, job.IsContextCertain ? [] : null);
         try
         {
             return (traceParent, hash == HashOf(job.Arguments) ? Convert.FromBase64String(context) : null);

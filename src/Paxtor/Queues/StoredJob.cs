@@ -58,6 +58,9 @@ internal sealed record StoredJob
     /// <seealso cref="StoredContext"/>
     public byte[]? Context { get; init; }
 
+    /// <summary>Whether it recurs, and an older node has changed it, perhaps for another tenant.</summary>
+    public bool MayHaveEarlierContext { get; init; }
+
     public long Enqueued { get; init; }
 
     /// <summary>The due time of the current run. Retries keep it.</summary>
@@ -135,6 +138,7 @@ internal sealed record StoredJob
             IsDeclared = read.IsDeclared,
             TraceParent = traceParent,
             Context = context,
+            MayHaveEarlierContext = context is { Length: > 0 } && !read.IsContextCertain && !read.Recurrence.IsEmpty,
             Enqueued = StoredTime.Check(read.Enqueued),
             Due = StoredTime.Check(read.Due),
             NextDue = StoredTime.Check(read.NextDue),
@@ -165,7 +169,7 @@ internal sealed record StoredJob
             HasOwnId = HasOwnId,
             IsDeclared = IsDeclared,
             TraceParent = StoredContext.Encode(this),
-            HasEmptyContext = Context is [],
+            IsContextCertain = Context is not null && !MayHaveEarlierContext,
             Enqueued = Enqueued,
             Due = Due,
             NextDue = NextDue,

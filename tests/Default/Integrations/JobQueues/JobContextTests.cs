@@ -83,6 +83,31 @@ public sealed class JobContextTests : QueueCluster
     }
 
     [Fact]
+    public async Task RecurringJob_ThatAnOlderNodeMayHaveReplaced_IsReported_UntilItIsEnqueuedAgain()
+    {
+        await StartAsync();
+        PaxtorRequestContext.Set("tenant", "acme");
+        EnqueueOptions hourly = new()
+        {
+            Id = "report",
+            Schedule = Schedule.Every(Hour),
+            Replace = true,
+        };
+        await AddAsync("same", hourly);
+        await NodeQueues.Of(Client).ChangeAsync(Name, c => c.ChangeAsync("report", DropNewFields, default), default);
+        await Cluster.AdvanceAsync(Hour);
+        Assert.Equal("acme", (await NextAsync()).Tenant);
+        await Log.UntilAsync($"The recurring job report of the queue {Name}, and perhaps others, was changed by");
+
+        await AddAsync("same", hourly);
+        JobVersion[] stored = await NodeQueues.Of(Client).ReadAsync(Name, q => q.ReadJobsAsync(["report"]), default);
+        Assert.False(stored[0].Job!.MayHaveEarlierContext);
+
+        // This stores it without the mark, as the older node does.
+        static StoredJob DropNewFields(StoredJob? job, Moment moment) => job! with { MayHaveEarlierContext = true };
+    }
+
+    [Fact]
     public async Task JobsOfAnOlderNode_RunWithOneWarning()
     {
         await StartAsync();
