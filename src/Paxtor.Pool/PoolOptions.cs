@@ -215,6 +215,18 @@ public sealed class PoolOptions
     /// </remarks>
     public bool WaitForAllWorkers { get; set; } = true;
 
+    /// <summary>
+    /// Receives the progress of copying the program to the hosts, every 3 s while that takes longer. The default is
+    /// null. The same is logged at the level Information.
+    /// </summary>
+    /// <remarks>It is called on the thread that copies, and must not block.</remarks>
+    /// <example>
+    /// <code>
+    /// PoolOptions options = new() { Progress = new Progress&lt;PoolCopyProgress&gt;(Console.Error.WriteLine) };
+    /// </code>
+    /// </example>
+    public IProgress<PoolCopyProgress>? Progress { get; set; }
+
     /// <summary>Called for each worker whose first start fails or is abandoned, before the pool has stopped.</summary>
     internal Action<PoolStartFailure>? StartFailed { get; set; }
 

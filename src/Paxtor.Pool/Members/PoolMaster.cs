@@ -50,6 +50,7 @@ internal sealed partial class PoolMaster
         this.here = here;
         this.log = log;
         Node = node;
+        node.Copies.Observer = options.Progress;
         lifetime = new MasterLifetime(options.Name);
         starter = new WorkerStarter(options, log);
         wanted = new WantedWorkers(here);

@@ -49,6 +49,7 @@ internal sealed partial class PoolNode : IAsyncDisposable
         log = Loggers.CreateLogger("Paxtor.Pool");
         ends = new MemberEndTimes(Time, Limits.MasterGrace);
         lost = new ExpectedWorkers(Time, Limits.StartTimeout);
+        Copies = new Code.CopyProgress(Time, log);
         Table = new MemberTable(OnLeaving, OnChanged);
         Roster = Table;
         Services.Add(this);
@@ -151,6 +152,9 @@ internal sealed partial class PoolNode : IAsyncDisposable
 
     /// <summary>The files of the program that started the pool. Null if that is this process's own program.</summary>
     internal Code.ApplicationFiles? Application { get; set; }
+
+    /// <summary>Reports, on the master, the progress of the files that it sends to hosts.</summary>
+    internal Code.CopyProgress Copies { get; }
 
     /// <summary>Knows when removed nodes have ended.</summary>
     internal MemberEndTimes Ends => ends;
