@@ -11,7 +11,10 @@ public sealed record PoolCopyProgress(IReadOnlyList<string> Hosts, long SentByte
     /// <summary>Returns a sentence such as <c>Copying the program to 8 hosts: 12.3 of 88.0 MB.</c></summary>
     public override string ToString()
     {
-        string amount = string.Create(CultureInfo.InvariantCulture, $"{SentBytes / 1e6:0.0} of {TotalBytes / 1e6:0.0} MB");
+        string amount = string.Create(
+            CultureInfo.InvariantCulture,
+            $"{SentBytes / 1e6:0.0} of {TotalBytes / 1e6:0.0} MB"
+        );
         return Hosts switch
         {
             [] => $"Copied {amount} of the program.",

@@ -24,4 +24,8 @@ public sealed record PoolStartFailure(
     string Reason,
     string? OutputFile,
     IReadOnlyList<string> LastLines
-);
+)
+{
+    /// <summary>For how long after the first failure another attempt is worthwhile. Zero if the cause persists.</summary>
+    internal TimeSpan RetryFor { get; init; }
+}

@@ -26,6 +26,8 @@ internal static class CommandPool
             if (!cancellationToken.IsCancellationRequested && reported.TryAdd((failure.Host, failure.Reason), true))
                 Commands.Output.Warn($"{failure.Host} was skipped: {failure.Reason}");
         };
+        if (ProgressLine.CanBeShown)
+            options.Progress = new CopyLines();
         WorkerPool pool;
         try
         {
@@ -42,5 +44,12 @@ internal static class CommandPool
             return pool;
         await pool.DisposeAsync().ConfigureAwait(false);
         throw new PaxtorConfigurationException("No usable host.");
+    }
+
+    /// <summary>Prints each report in place of the <see cref="ProgressLine"/>, which comes again below it.</summary>
+    private sealed class CopyLines : IProgress<PoolCopyProgress>
+    {
+        public void Report(PoolCopyProgress value) =>
+            Console.Error.WriteLine($"\r\e[Kpaxtor: {Commands.Output.Diagnostic(value.ToString())}");
     }
 }

@@ -12,6 +12,7 @@ internal sealed partial class CopyProgress(TimeProvider time, ILogger log)
 
     private readonly Lock gate = new();
     private readonly List<Copy> running = [];
+    private readonly List<Action<string>> watchers = [];
     private long sent;
     private long total;
     private long reportedAt;
@@ -37,10 +38,25 @@ internal sealed partial class CopyProgress(TimeProvider time, ILogger log)
         return copy;
     }
 
-    private void Advance(long bytes)
+    /// <summary>Calls a method with the host whenever a copy advances. The method must not block.</summary>
+    public void Watch(Action<string> watcher)
+    {
+        lock (gate)
+            watchers.Add(watcher);
+    }
+
+    /// <summary>The method is not called once this has returned.</summary>
+    public void Unwatch(Action<string> watcher)
+    {
+        lock (gate)
+            watchers.Remove(watcher);
+    }
+
+    private void Advance(string host, long bytes)
     {
         lock (gate)
         {
+            watchers.ForEach(watcher => watcher(host));
             sent += bytes;
             if (time.GetElapsedTime(reportedAt) >= Interval)
                 Report();
@@ -86,7 +102,7 @@ internal sealed partial class CopyProgress(TimeProvider time, ILogger log)
         public string Host => host;
 
         /// <summary>Counts bytes that were sent, before compression.</summary>
-        public void Advance(long bytes) => all.Advance(bytes);
+        public void Advance(long bytes) => all.Advance(host, bytes);
 
         public void Dispose() => all.End(this);
     }

@@ -74,6 +74,7 @@ internal sealed partial class LoadService : IAsyncDisposable
         Balancer.Choose()
         ?? throw new PoolException(
             $"No member of pool {pool.PoolName} accepts jobs: it has no workers, and its master does not accept jobs."
+                + pool.StartFailures
         );
 
     /// <summary>Returns all members with their known loads, in the order of joining.</summary>

@@ -94,7 +94,8 @@ internal sealed partial class LostWorkers(
             if (started.Failure is null)
                 return started.Incarnation;
             stopping.ThrowIfCancellationRequested();
-            pause = PauseAfter(failures, LongestPauseOfStarts);
+            // While jobs wait for the worker, a host that is back from a reboot must be noticed soon.
+            pause = PauseAfter(failures, node.Expects(location.Node) ? LongestPause : LongestPauseOfStarts);
             LogAgain(log, location.Node, location.Host, pause.TotalSeconds);
         }
     }
@@ -125,7 +126,8 @@ internal readonly record struct WorkerStart(long Incarnation, PoolStartFailure? 
 /// </summary>
 /// <param name="time">The clock.</param>
 /// <param name="limit">The time for which a lost worker is expected.</param>
-internal sealed class ExpectedWorkers(TimeProvider time, TimeSpan limit)
+/// <param name="isComing">Whether a start of a worker is under way. That start has a limit of its own.</param>
+internal sealed class ExpectedWorkers(TimeProvider time, TimeSpan limit, Func<string, bool> isComing)
 {
     private readonly Dictionary<string, long> lostAt = new(StringComparer.Ordinal);
 
@@ -135,7 +137,7 @@ internal sealed class ExpectedWorkers(TimeProvider time, TimeSpan limit)
         get
         {
             lock (lostAt)
-                return lostAt.Values.Any(at => time.GetElapsedTime(at) < limit);
+                return lostAt.Keys.Any(Contains);
         }
     }
 
@@ -153,7 +155,7 @@ internal sealed class ExpectedWorkers(TimeProvider time, TimeSpan limit)
     public bool Contains(string node)
     {
         lock (lostAt)
-            return lostAt.TryGetValue(node, out long at) && time.GetElapsedTime(at) < limit;
+            return lostAt.TryGetValue(node, out long at) && (time.GetElapsedTime(at) < limit || isComing(node));
     }
 
     /// <summary>Records that members have left.</summary>

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Paxtor.Pool.Files;
 using Paxtor.Pool.Jobs;
@@ -52,13 +53,14 @@ internal sealed partial class PoolMaster
         Node = node;
         node.Copies.Observer = options.Progress;
         lifetime = new MasterLifetime(options.Name);
-        starter = new WorkerStarter(options, log);
+        starter = new WorkerStarter(options, log, node.Copies, node.Time);
         wanted = new WantedWorkers(here);
         admissions = new Admissions(node, options, lifetime, wanted);
         drains = new MemberDrains(node, options, lifetime, admissions, log);
         attacher = new NodeAttacher(options, lifetime, admissions, () => Credentials);
         exits = new MemberExits(node, options, lifetime, admissions, starter, log);
-        launcher = new(node, options, lifetime, admissions, wanted, starter, attacher, exits, () => Credentials, log);
+        Random random = new(RandomNumberGenerator.GetInt32(int.MaxValue));
+        launcher = new(node, lifetime, admissions, wanted, starter, attacher, exits, () => Credentials, random, log);
         lost = new LostWorkers(node, launcher.StartAsync, drains.IsDrained, log, lifetime.Stopping);
         standbys = new Standbys(node, options, here, KnownHosts, launcher.StartAsync, lifetime.Stopping);
     }
@@ -70,6 +72,9 @@ internal sealed partial class PoolMaster
 
     /// <summary>The number of workers that were lost.</summary>
     public long LostCount => lost.Count;
+
+    /// <inheritdoc cref="WorkerLauncher.Failures"/>
+    public StartFailures StartFailures => launcher.Failures;
 
     /// <summary>The credentials that nodes join with.</summary>
     public JoinCredentials Credentials => credentials!;
@@ -147,7 +152,7 @@ internal sealed partial class PoolMaster
             WorkerStarts begun = new(
                 WorkerLocation.Of(hosts, options.Name, here),
                 StartAndKeepAsync,
-                starter.HasAnswered,
+                location => starter.HasAnswered(location.Node),
                 Node.Time
             );
             starts.RemoveWhere(static start => start.IsCompleted);
@@ -163,7 +168,7 @@ internal sealed partial class PoolMaster
             PoolStartFailure? failure = result.Failure;
             if (failure is null)
                 return result;
-            if (IsStopping)
+            if (IsStopping && failure.RetryFor == TimeSpan.Zero)
                 failure = failure with { Reason = "It was not ready yet when the pool stopped." };
             options.StartFailed?.Invoke(failure);
             return result with { Failure = failure };
@@ -178,6 +183,9 @@ internal sealed partial class PoolMaster
                 starts.Add(lost.KeepAsync(location, incarnation));
         }
     }
+
+    /// <inheritdoc cref="WorkerStarter.HasAnswered"/>
+    public bool HasAnswered(string worker) => starter.HasAnswered(worker);
 
     // The requests of members and lifelines.
 

@@ -48,7 +48,7 @@ internal sealed partial class PoolNode : IAsyncDisposable
         Loggers = GuardedLoggerFactory.Of(loggers);
         log = Loggers.CreateLogger("Paxtor.Pool");
         ends = new MemberEndTimes(Time, Limits.MasterGrace);
-        lost = new ExpectedWorkers(Time, Limits.StartTimeout);
+        lost = new ExpectedWorkers(Time, Limits.StartTimeout, worker => Control?.HasAnswered(worker) == true);
         Copies = new Code.CopyProgress(Time, log);
         Table = new MemberTable(OnLeaving, OnChanged);
         Roster = Table;
@@ -106,11 +106,16 @@ internal sealed partial class PoolNode : IAsyncDisposable
     public IReadOnlyList<PoolMemberInfo> Members => Table.Now;
 
     /// <summary>
-    /// Whether a worker was lost within the last <see cref="PoolLimits.StartTimeout"/> and is not back yet. The master
-    /// starts it again, so a job that no member can take may wait for it. <see cref="MembersChanged"/> reports its
-    /// return. Thread-safe.
+    /// Whether a worker was lost within the last <see cref="PoolLimits.StartTimeout"/> and is not back yet, or this
+    /// master has reached its host again. The master starts it again, so a job that no member can take may wait for it.
+    /// <see cref="MembersChanged"/> reports its return. Thread-safe.
     /// </summary>
     public bool ExpectsWorkers => !masterLost.Task.IsCompleted && Control is not { IsStopping: true } && lost.Any;
+
+    /// <summary>
+    /// On the master, a line for each reason why workers did not start, to be appended to an error. Thread-safe.
+    /// </summary>
+    public string StartFailures => Control?.StartFailures.Describe() ?? "";
 
     /// <summary>The workers that were lost and are not back.</summary>
     public IReadOnlyList<string> MissingWorkers => lost.Nodes;

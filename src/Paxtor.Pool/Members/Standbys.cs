@@ -38,13 +38,12 @@ internal sealed class Standbys(
     /// <summary>See <see cref="PoolMaster.WhenGuardedAsync"/>.</summary>
     public async Task<IReadOnlyList<PoolStartFailure>> WhenStartedAsync(CancellationToken cancellationToken)
     {
+        using StartLimit limit = new(options.StartTimeout, host: null, node.Copies, node.Time, cancellationToken);
         try
         {
-            return await started
-                .Task.WaitAsync(options.StartTimeout, node.Time, cancellationToken)
-                .ConfigureAwait(false);
+            return await started.Task.WaitAsync(limit.Token).ConfigureAwait(false);
         }
-        catch (TimeoutException)
+        catch (OperationCanceledException) when (limit.HasExpired)
         {
             string reason =
                 $"The standbys were not ready within {options.StartTimeout.TotalSeconds} s (PoolOptions.StartTimeout). "

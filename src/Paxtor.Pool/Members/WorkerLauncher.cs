@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Paxtor.Foundation.Time;
 using Paxtor.Pool.Workers;
 
 namespace Paxtor.Pool.Members;
@@ -7,7 +8,6 @@ namespace Paxtor.Pool.Members;
 /// <remarks>Concurrent starts of one name share a task.</remarks>
 internal sealed partial class WorkerLauncher(
     PoolNode master,
-    PoolOptions options,
     MasterLifetime lifetime,
     Admissions admissions,
     WantedWorkers wanted,
@@ -15,10 +15,18 @@ internal sealed partial class WorkerLauncher(
     NodeAttacher attacher,
     MemberExits exits,
     Func<JoinCredentials> credentials,
+    Random random,
     ILogger log
 )
 {
+    private const int MaxAttempts = 12;
+
+    private static readonly Backoff Pauses = Backoff.FromSeconds(0.5, 4);
+
     private readonly Dictionary<string, Task<WorkerStart>> starting = new(StringComparer.Ordinal);
+
+    /// <summary>Why workers are not running.</summary>
+    public StartFailures Failures { get; } = new();
 
     public Task[] StartsInProgress()
     {
@@ -46,7 +54,10 @@ internal sealed partial class WorkerLauncher(
             return await start!.ConfigureAwait(false) with { Incarnation = 0 };
         try
         {
-            return await start!.ConfigureAwait(false);
+            WorkerStart result = await start!.ConfigureAwait(false);
+            if (!location.IsStandby)
+                Failures.Set(location.Node, result.Failure);
+            return result;
         }
         finally
         {
@@ -87,13 +98,45 @@ internal sealed partial class WorkerLauncher(
         }
     }
 
+    /// <summary>Starts a worker, and tries again after a failure that may pass.</summary>
     private async Task<WorkerStart> StartProcessAsync(WorkerLocation location, CancellationToken cancellationToken)
     {
-        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(
+        using CancellationTokenSource until = CancellationTokenSource.CreateLinkedTokenSource(
             cancellationToken,
             lifetime.Stopping
         );
-        limit.CancelAfter(options.StartTimeout);
+        WorkerStart result = await AttemptAsync(location, until.Token).ConfigureAwait(false);
+        long failingSince = master.Time.GetTimestamp();
+        for (int attempts = 1; attempts < MaxAttempts && result.Failure is { } failure; attempts++)
+        {
+            if (master.Time.GetElapsedTime(failingSince) >= failure.RetryFor)
+                break;
+            TimeSpan pause;
+            lock (random)
+                pause = Backoff.Jitter(Pauses.Delay(attempts - 1), random);
+            LogRetrying(log, location.Node, location.Host, failure.Reason);
+            await Task.Delay(pause, master.Time, until.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (until.IsCancellationRequested)
+                break;
+            WorkerStart next = await AttemptAsync(location, until.Token).ConfigureAwait(false);
+            // The last error says more than the cancellation does.
+            if (next.Failure is not null && until.IsCancellationRequested)
+                break;
+            // A failure of another kind has its own time.
+            if (next.Failure?.RetryFor != failure.RetryFor)
+                failingSince = master.Time.GetTimestamp();
+            result = next;
+        }
+
+        if (result.Failure is { } last)
+            LogFailed(log, location.Node, location.Host, last.Reason);
+        return result;
+    }
+
+    /// <summary>Each attempt has its own incarnation, so the worker of one that has failed cannot join.</summary>
+    private async Task<WorkerStart> AttemptAsync(WorkerLocation location, CancellationToken cancellationToken)
+    {
+        using CancellationTokenSource limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         long? expected = admissions.Expect(location.Node);
         if (expected is null)
             return NotStarted(
@@ -121,7 +164,6 @@ internal sealed partial class WorkerLauncher(
         {
             // It may have joined in the moment in which its start was abandoned.
             admissions.RemoveMember(location.Node, incarnation);
-            LogFailed(log, location.Node, location.Host, failure!.Reason);
             return new WorkerStart(0, failure);
         }
 
@@ -142,4 +184,11 @@ internal sealed partial class WorkerLauncher(
         Message = "The worker {Node} could not be started on {Host}: {Reason}"
     )]
     private static partial void LogFailed(ILogger log, string node, string host, string reason);
+
+    [LoggerMessage(
+        EventId = 529,
+        Level = LogLevel.Information,
+        Message = "Retrying the start of the worker {Node} on {Host}: {Reason}"
+    )]
+    private static partial void LogRetrying(ILogger log, string node, string host, string reason);
 }

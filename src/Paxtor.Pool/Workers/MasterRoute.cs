@@ -53,7 +53,8 @@ internal static class MasterRoute
             return false;
         IPEndPoint node = new(IPAddress.Loopback, ports.Node);
         IPEndPoint lifeline = new(IPAddress.Loopback, ports.Lifeline);
-        if (!Answers(node, ConnectTimeout, []) || !Answers(lifeline, ConnectTimeout, []))
+        // sshd allows both ports or neither, and the master's node would log the probe as a failed handshake.
+        if (!Answers(lifeline, ConnectTimeout, []))
             return false;
         HostAddresses.AddTunnel(settings.Credentials.Host, settings.Credentials.Port, node);
         HostAddresses.AddTunnel(settings.Credentials.Host, settings.Credentials.LifelinePort, lifeline);

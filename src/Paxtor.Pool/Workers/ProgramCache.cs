@@ -1,16 +1,10 @@
-using System.Formats.Tar;
 using Paxtor.Foundation.Files;
 
 namespace Paxtor.Pool.Workers;
 
-/// <summary>
-/// Puts the worker's program where workers start from: into the user's cache on this machine, or into a tar for another
-/// machine.
-/// </summary>
+/// <summary>Puts the worker's program into the user's cache on this machine, where workers start from.</summary>
 internal static class ProgramCache
 {
-    private const UnixFileMode Mode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-
     /// <summary>Windows renames no directory while a virus scanner has one of its new files open.</summary>
     private static readonly TimeSpan ScanTimeout = TimeSpan.FromSeconds(10);
 
@@ -37,22 +31,11 @@ internal static class ProgramCache
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new PoolException($"The worker program cannot be copied to {cache}: {e.Message}", e);
-        }
-    }
-
-    /// <summary>Writes the program as a tar.</summary>
-    public static async Task WriteTarAsync(IEnumerable<(string Name, byte[] Content)> files, Stream output)
-    {
-        TarWriter tar = new(output, TarEntryFormat.Ustar, leaveOpen: true);
-        await using (tar.ConfigureAwait(false))
-        {
-            foreach ((string name, byte[] content) in files)
-            {
-                using MemoryStream data = new(content);
-                UstarTarEntry entry = new(TarEntryType.RegularFile, name) { DataStream = data, Mode = Mode };
-                await tar.WriteEntryAsync(entry).ConfigureAwait(false);
-            }
+            throw new PoolException(
+                $"The worker program cannot be copied to {cache} ({e.Message}). Free space there, or set the "
+                    + "environment variable XDG_CACHE_HOME to a writable directory.",
+                e
+            );
         }
     }
 

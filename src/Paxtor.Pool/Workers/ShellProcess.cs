@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Text;
+using System.Threading.Channels;
 using Paxtor.Foundation.Unix;
 using Paxtor.Pool.Members;
 using Paxtor.Sessions;
@@ -20,24 +21,28 @@ internal sealed class ShellProcess : IAsyncDisposable
 
     private readonly Lock gate = new();
     private readonly Process process;
+    private readonly StreamWriter input;
     private readonly DirectWorker? direct;
     private readonly Queue<string> lines = new();
     private readonly TaskCompletionSource<string?> verdict = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Channel<string> messages = Channel.CreateBounded<string>(
+        new BoundedChannelOptions(MaxLines) { FullMode = BoundedChannelFullMode.DropOldest }
+    );
     private readonly Task reading;
     private readonly Task begun = Task.CompletedTask;
     private int worker;
     private int exitCode;
-    private string? writeError;
     private bool disposed;
     private bool isBelowJob;
 
     private ShellProcess(Process process, string? id, string begin, DirectWorker? direct)
     {
         this.process = process;
+        input = process.StandardInput;
         this.direct = direct;
         worker = direct is null ? 0 : process.Id;
         if (begin.Length > 0)
-            begun = WriteAsync(input => input.WriteAsync(Encoding.UTF8.GetBytes(begin)).AsTask(), isLast: false);
+            begun = WriteAsync(stream => stream.WriteAsync(Encoding.UTF8.GetBytes(begin)).AsTask(), isLast: false);
         Id = id;
         reading = ReadAsync();
     }
@@ -78,7 +83,7 @@ internal sealed class ShellProcess : IAsyncDisposable
         get
         {
             lock (gate)
-                return lines.Count == 0 && writeError is { } error ? [error] : [.. lines];
+                return [.. lines];
         }
     }
 
@@ -150,19 +155,25 @@ internal sealed class ShellProcess : IAsyncDisposable
         await begun.ConfigureAwait(false);
         try
         {
-            Stream input = process.StandardInput.BaseStream;
-            await write(input).ConfigureAwait(false);
-            await input.FlushAsync().ConfigureAwait(false);
+            await write(input.BaseStream).ConfigureAwait(false);
+            await input.BaseStream.FlushAsync().ConfigureAwait(false);
             if (isLast)
-                process.StandardInput.Close();
+                input.Close();
         }
-        catch (IOException e)
+        catch (IOException)
         {
-            // If the shell has an explanation, it is in its output, or will be.
-            lock (gate)
-                writeError = e.Message;
+            // The pipe is broken because the shell has ended. Its exit code and its output say why.
         }
     }
+
+    /// <summary>
+    /// Returns the lines that were meant for the master, one after another, beginning with the <see cref="Verdict"/>.
+    /// Null when the shell has ended. For one reader at a time.
+    /// </summary>
+    public async Task<string?> NextAsync(CancellationToken cancellationToken) =>
+        await messages.Reader.WaitToReadAsync(cancellationToken).ConfigureAwait(false)
+            ? await messages.Reader.ReadAsync(cancellationToken).ConfigureAwait(false)
+            : null;
 
     /// <summary>Kills the shell, and on request also the processes that are still below it.</summary>
     public void Kill(bool withChildren)
@@ -210,6 +221,7 @@ internal sealed class ShellProcess : IAsyncDisposable
         }
 
         verdict.TrySetResult(null);
+        messages.Writer.Complete();
     }
 
     private void Take(string line)
@@ -223,7 +235,13 @@ internal sealed class ShellProcess : IAsyncDisposable
         )
             Begun(id);
         else
-            verdict.TrySetResult(said.ToString());
+            Tell(said.ToString());
+    }
+
+    private void Tell(string message)
+    {
+        messages.Writer.TryWrite(message);
+        verdict.TrySetResult(message);
     }
 
     // The shell's own lines are of no use from now on. Those that follow are the worker's.

@@ -25,9 +25,14 @@ internal static class ShellScript
     public const string Error = "ERROR";
 
     /// <summary>
-    /// Reports that sshd has handled the forwardings. Ends with its standard input, and so with a killed master too.
+    /// Reports that sshd has handled the forwardings, and again for each line that it reads. Ends with its standard
+    /// input, and so with a killed master too.
     /// </summary>
-    public const string HoldTunnel = $"echo {Mark} OPEN; read l";
+    public const string HoldTunnel = $"while echo {Mark} OPEN; read l; do :; done";
+
+    /// <summary>What to do about a host whose cache is full or read-only.</summary>
+    public const string CacheRemedy =
+        "Free space there, or set XDG_CACHE_HOME to a writable directory, on the host or in PoolOptions.Environment.";
 
     /// <summary>Enough for an exception's message, which stands before its stack.</summary>
     private const int LastLines = 100;
@@ -75,13 +80,12 @@ internal static class ShellScript
     {
         string hash = WorkerFiles.OfThisProcess().Hash;
         string host = location.FileHost;
-        string? home = location.IsHere ? UserHome.Directory() : null;
         StringBuilder script = new();
         // Signals are caught, not ignored: the programs that jobs start would inherit an ignored signal.
         script.Append("trap : HUP INT TERM QUIT PIPE; ");
         script.Append("_platform=; ").Append(location.IsHere ? "" : FindPlatform());
-        script.Append(UserHome.Script(home));
-        script.Append($"d=\"{UserHome.CacheInScript}/paxtor/worker/{hash}$_platform\"; ");
+        script.Append(FindCache(options, location.IsHere));
+        script.Append($"d=\"$k/worker/{hash}$_platform\"; ");
         script.Append($"if [ ! -e \"$d/{WorkerFiles.Program}\" ]; then echo {Mark} {Missing} $_platform; exit 0; fi; ");
         // First, because the variables may say where .NET is.
         script.Append(WorkerEnvironment.Script(options.Environment.Count));
@@ -109,13 +113,19 @@ internal static class ShellScript
             .Append(" there is no dotnet${n:+ at $n}: ")
             .Append(DotNetProgram.Remedy);
         script.Append("\"; exit 127; fi; ");
-        script.Append("b=\"").Append(OutputFile(host)).Append("\"; o=$b; i=1; exec 3<&0; ");
+        // The nodes of a computing cluster often have a read-only home directory.
+        script.Append($"for b in \"{OutputFile(host)}\" \"$k/worker.out.{host}\" ''; ");
+        script.Append("do (umask 077; : >>\"$b\") 2>/dev/null && break; done; ");
+        script.Append(
+            $"if [ -z \"$b\" ]; then echo \"{Mark} {Error} Its output file cannot be created in $h or $k. {CacheRemedy}\"; exit 73; fi; "
+        );
+        script.Append("o=$b; i=1; exec 3<&0; ");
         // Workers that run at the same time have files of their own. So the last lines of a file are those of one
         // worker. The lock ends with this shell. It is on another file, because .NET programs cannot read a file that
-        // is locked. The exit code of flock is 1 if another shell has the lock. Hosts without flock have one file for
-        // all workers.
+        // is locked. The exit code of flock is 1 if another shell has the lock. Hosts without flock, or with a
+        // read-only cache, have one file for all workers.
         script.Append(
-            $"while exec 4>\"{UserHome.CacheInScript}/paxtor/out.{host}.$i\"; flock -n 4 2>/dev/null; [ $? -eq 1 ]; do i=$((i+1)); o=$b.$i; done; "
+            $"while l=\"$k/out.{host}.$i\"; (: >\"$l\") 2>/dev/null && {{ exec 4>\"$l\"; flock -n 4 2>/dev/null; [ $? -eq 1 ]; }}; do i=$((i+1)); o=$b.$i; done; "
         );
         // Only this user may read the file. Its umask is not the worker's, because jobs write files as their programs
         // want. A file of an earlier start may be open to others, so its mode is set as well.
@@ -130,7 +140,7 @@ internal static class ShellScript
         if (!location.IsStandby)
             script
                 .Append(KillRest(id))
-                .Append($"e=\"${{d%/worker/*}}/{EndsFile}\"; ")
+                .Append($"e=\"$k/{EndsFile}\"; ")
                 // A large file is emptied. Without a note, an end is certain only when the time has passed.
                 .Append("{ [ \"$(wc -c <\"$e\")\" -lt 1000000 ] || : >\"$e\"; } 2>/dev/null; ")
                 .Append($"echo {id} $c >>\"$e\"; ");
@@ -143,10 +153,24 @@ internal static class ShellScript
     /// started. Ends soon after the connection to the master has broken.
     /// </summary>
     /// <param name="id">Identifies the worker.</param>
-    public static string WaitForEnd(string id) =>
-        $"{UserHome.Script(null)}i=0; while ! l=$(grep -s '^{id} ' \"{UserHome.CacheInScript}/paxtor/{EndsFile}\"); do "
+    /// <param name="isHere">Whether it runs on this machine.</param>
+    /// <param name="options">The settings of the pool.</param>
+    public static string WaitForEnd(string id, bool isHere, PoolOptions options) =>
+        $"{FindCache(options, isHere)}i=0; while ! l=$(grep -s '^{id} ' \"$k/{EndsFile}\"); do "
         // Without a reader, this fails.
         + $"i=$((i+1)); [ $((i%20)) -ne 0 ] || echo {Mark} {Runs} 0 || exit; sleep 0.5; done; echo {Mark} {Ended} ${{l#* }}";
+
+    /// <summary>Sets <c>h</c> to the home directory, and <c>k</c> to the pool's directory in the cache.</summary>
+    /// <param name="options">The settings of the pool, which may choose the cache of other hosts.</param>
+    /// <param name="isHere">Whether the shell runs on this machine, where the master fills its own cache.</param>
+    public static string FindCache(PoolOptions options, bool isHere = false)
+    {
+        string cache =
+            !isHere && options.Environment.GetValueOrDefault("XDG_CACHE_HOME") is ['/', ..] chosen
+                ? Quote(chosen)
+                : $"\"{UserHome.CacheInScript}\"";
+        return $"{UserHome.Script(isHere ? UserHome.Directory() : null)}k={cache}/paxtor; ";
+    }
 
     private static string FindPlatform() =>
         "case $(uname -sm 2>/dev/null) in "
@@ -158,14 +182,4 @@ internal static class ShellScript
         $"kill -s KILL -- -$p 2>/dev/null; i=0; while [ $i -lt {Sweeps} ]; do i=$((i+1)); "
         + $"l=$(grep -als PAXTOR_WORKER={id} /proc/[0-9]*/environ); if [ -z \"$l\" ]; then break; fi; "
         + "for f in $l; do f=${f#/proc/}; kill -9 ${f%/environ} 2>/dev/null; done; done; ";
-
-    /// <summary>Puts the program, a tar on standard input, into the cache, completely or not at all.</summary>
-    /// <param name="hash">The hash of the program, and the platform if it is not this one.</param>
-    /// <remarks>
-    /// If another shell was faster, <c>mv</c> fails. It is given the parent directory, because it would move into an
-    /// existing target, and that of macOS has no <c>-T</c>.
-    /// </remarks>
-    public static string Unpack(string hash) =>
-        $"umask 077; {UserHome.Script(null)}d=\"{UserHome.CacheInScript}/paxtor/worker\"; mkdir -p \"$d\" && t=$(mktemp -d \"$d/tmp.XXXXXX\") && mkdir \"$t/{hash}\" && tar -x -f - -C \"$t/{hash}\" && "
-        + $"{{ mv \"$t/{hash}\" \"$d\" 2>/dev/null; rm -rf \"$t\"; [ -e \"$d/{hash}/{WorkerFiles.Program}\" ]; }}";
 }

@@ -15,6 +15,10 @@ internal sealed class WorkerFiles
 {
     private const string Launcher = "Paxtor.Worker";
 
+    /// <summary>The digits of <see cref="Hash"/> that stand for the assemblies, and those for the settings.</summary>
+    private const int AssemblyDigits = 20;
+    private const int ConfigDigits = 12;
+
     private static readonly Lazy<WorkerFiles> Current = new(Collect);
 
     private static readonly (string Name, string Uname)[] Platforms =
@@ -52,6 +56,9 @@ internal sealed class WorkerFiles
 
     /// <summary>A hash of the content, in hexadecimal digits.</summary>
     public string Hash { get; }
+
+    /// <summary>A pattern of the shell for the hashes of programs that differ only in their settings.</summary>
+    public string HashesOfSameAssemblies => Hash[..AssemblyDigits] + new string('?', ConfigDigits);
 
     /// <summary>The program as this process would send it.</summary>
     /// <exception cref="PoolException">This process has no files to send.</exception>
@@ -134,13 +141,13 @@ internal sealed class WorkerFiles
     private static string HashOf(IReadOnlyList<(string Name, string Path)> files, byte[] config)
     {
         using IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        hash.AppendData(config);
         foreach ((string name, string path) in files)
         {
             hash.AppendData(Encoding.UTF8.GetBytes($"\n{name} {new FileInfo(path).Length}\n"));
             hash.AppendData(File.ReadAllBytes(path));
         }
 
-        return Convert.ToHexStringLower(hash.GetHashAndReset())[..32];
+        return Convert.ToHexStringLower(hash.GetHashAndReset())[..AssemblyDigits]
+            + Convert.ToHexStringLower(SHA256.HashData(config))[..ConfigDigits];
     }
 }

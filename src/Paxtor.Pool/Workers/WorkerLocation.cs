@@ -17,6 +17,9 @@ internal sealed record WorkerLocation(PoolHost Settings, string Node, bool IsHer
     /// <summary>The name or address of the host, with a user before it if one was set.</summary>
     public string Host => Settings.Name;
 
+    /// <summary>The host in the name of the node.</summary>
+    public string NodeHost => HostOf(Node);
+
     /// <summary>The host in the name of the output file. It has only characters that a file name can contain.</summary>
     public string FileHost => HostOf(Host).Replace(':', '-');
 

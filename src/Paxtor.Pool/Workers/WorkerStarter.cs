@@ -3,6 +3,8 @@ using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
+using Paxtor.Foundation.Time;
+using Paxtor.Pool.Code;
 using Paxtor.Pool.Members;
 
 namespace Paxtor.Pool.Workers;
@@ -11,25 +13,50 @@ namespace Paxtor.Pool.Workers;
 /// Starts workers, each by a shell or as a <see cref="DirectWorker"/>. On another machine, the shell runs through the
 /// remote shell.
 /// </summary>
-/// <param name="options">The settings of the pool.</param>
-/// <param name="log">The logger, if any.</param>
-internal sealed class WorkerStarter(PoolOptions options, ILogger? log = null)
+internal sealed class WorkerStarter
 {
-    private readonly Lock gate = new();
     private readonly Jobs.JobCulture culture = Jobs.JobCulture.Current;
-    private readonly string remoteShell = NearbyProgram.FindRemoteShell(options.RemoteShell) ?? options.RemoteShell;
-    private readonly Dictionary<(string Host, RemoteShell? Shell), Task> sending = [];
+    private readonly PoolOptions options;
+    private readonly string remoteShell;
+    private readonly CopyProgress copies;
+    private readonly ProgramUploads uploads;
+    private readonly TimeProvider time;
 
     /// <summary>The first shell of each start that is under way.</summary>
     private readonly ConcurrentDictionary<string, ShellProcess> underWay = new(StringComparer.Ordinal);
 
-    public SshTunnels Tunnels { get; } = new(log ?? NullLogger.Instance);
+    /// <param name="options">The settings of the pool.</param>
+    /// <param name="log">The logger, if any.</param>
+    /// <param name="copies">Reports the progress of the master's copies.</param>
+    /// <param name="time">The clock.</param>
+    public WorkerStarter(
+        PoolOptions options,
+        ILogger? log = null,
+        CopyProgress? copies = null,
+        TimeProvider? time = null
+    )
+    {
+        log ??= NullLogger.Instance;
+        this.options = options;
+        this.time = time ?? BootTimeProvider.Instance;
+        this.copies = copies ?? new CopyProgress(this.time, log);
+        remoteShell = NearbyProgram.FindRemoteShell(options.RemoteShell) ?? options.RemoteShell;
+        uploads = new ProgramUploads(options, this.copies);
+        // The limit of a start must leave time for another tunnel.
+        TimeSpan shorter = options.MasterGrace < options.StartTimeout ? options.MasterGrace : options.StartTimeout;
+        Tunnels = new SshTunnels(shorter / 2, this.time, log);
+    }
+
+    public SshTunnels Tunnels { get; }
 
     /// <summary>Whether a worker is being started, and the shell on its host has answered.</summary>
-    public bool HasAnswered(WorkerLocation location) =>
-        underWay.TryGetValue(location.Node, out ShellProcess? shell) && (shell.Worker > 0 || shell.Verdict.IsCompleted);
+    public bool HasAnswered(string worker) =>
+        underWay.TryGetValue(worker, out ShellProcess? shell) && (shell.Worker > 0 || shell.Verdict.IsCompleted);
 
-    /// <summary>Starts a worker, and waits until it has joined.</summary>
+    /// <summary>
+    /// Starts a worker, and waits until it has joined, or has made no progress for
+    /// <see cref="PoolOptions.StartTimeout"/>.
+    /// </summary>
     /// <param name="location">The host, and the name of the node.</param>
     /// <param name="credentials">The credentials that it joins the pool with.</param>
     /// <param name="joined">Completes when it has joined the pool.</param>
@@ -51,66 +78,75 @@ internal sealed class WorkerStarter(PoolOptions options, ILogger? log = null)
             IsStandby = location.IsStandby,
             MasterProcess = location.IsHere && !options.MasterFailover ? Environment.ProcessId : 0,
             MayTunnel = !location.IsHere && remote.IsSsh,
-            Tunnel = Tunnels.Find(location.Host, remote),
         };
+        using StartLimit limit = new(options.StartTimeout, location.NodeHost, copies, time, cancellationToken);
+        bool isUploading = false;
         try
         {
-            shell = Run(location, credentials);
-            underWay[location.Node] = shell;
-            string? verdict = await SendSettingsAsync(shell, settings, joined, cancellationToken).ConfigureAwait(false);
+            settings = settings with
+            {
+                Tunnel = await Tunnels.FindAsync(location.Host, remote, limit.Token).ConfigureAwait(false),
+            };
+            string? verdict = await RunAsync().ConfigureAwait(false);
             if (MissingPlatform(verdict) is { } platform)
             {
-                await shell.DisposeAsync().ConfigureAwait(false);
+                await shell!.DisposeAsync().ConfigureAwait(false);
+                isUploading = true;
                 // On this machine, this happens only if the cache was emptied just now. The program is never sent here
                 // through the remote shell.
                 if (!location.IsHere)
-                    await SendOnceAsync(location.Settings, platform, cancellationToken).ConfigureAwait(false);
-                shell = Run(location, credentials);
-                verdict = await SendSettingsAsync(shell, settings, joined, cancellationToken).ConfigureAwait(false);
+                    await uploads.SendAsync(location, remote, platform, limit.Token).ConfigureAwait(false);
+                isUploading = false;
+                verdict = await RunAsync().ConfigureAwait(false);
             }
 
             if (settings is { MayTunnel: true, Tunnel: null } && NoRoute.Read(verdict) is { Free: var free })
             {
-                await shell.DisposeAsync().ConfigureAwait(false);
+                await shell!.DisposeAsync().ConfigureAwait(false);
                 TunnelPorts ports = await Tunnels
-                    .OpenAsync(location.Host, remote, free, credentials, cancellationToken)
+                    .OpenAsync(location.Host, remote, free, credentials, limit.Token)
                     .ConfigureAwait(false);
                 settings = settings with { Tunnel = ports };
-                shell = Run(location, credentials);
-                verdict = await SendSettingsAsync(shell, settings, joined, cancellationToken).ConfigureAwait(false);
+                verdict = await RunAsync().ConfigureAwait(false);
             }
 
-            if (settings.Tunnel is not null && NoRoute.Read(verdict) is not null)
-                await Tunnels.CloseAsync(location.Host, settings.Tunnel).ConfigureAwait(false);
             if (joined.IsCompletedSuccessfully)
                 return (shell, null);
-            return (null, await ExplainAsync(shell, location, verdict, cancellationToken).ConfigureAwait(false));
+            PoolStartFailure failure = await ExplainAsync(shell!, location, verdict, limit.Token).ConfigureAwait(false);
+            if (settings.Tunnel is { } used && Tunnels.HasBroken(location.Host, used))
+                return (null, failure with { RetryFor = TimeSpan.MaxValue });
+            if (settings.Tunnel is not null && NoRoute.Read(verdict) is not null)
+                await Tunnels.CloseAsync(location.Host, settings.Tunnel).ConfigureAwait(false);
+            return (null, failure);
         }
         catch (Exception e) when (e is PoolException or TimeoutException or OperationCanceledException)
         {
             string reason =
-                e is OperationCanceledException
-                    ? $"It was not ready within {options.StartTimeout.TotalSeconds} s (PoolOptions.StartTimeout), or the start was cancelled."
-                    : e.Message;
+                e is not OperationCanceledException ? e.Message
+                : limit.HasExpired ? ExplainExpiry(location, shell, isUploading)
+                : "It was not ready yet when the start was cancelled.";
             IReadOnlyList<string> lines = shell?.LastLines ?? [];
             // A remote shell may be a script, or have a proxy command.
             shell?.Kill(withChildren: true);
             if (shell is not null)
                 await EndAsync(shell).ConfigureAwait(false);
-            return (
-                null,
-                new PoolStartFailure(
-                    location.Host,
-                    location.Node,
-                    reason,
-                    shell?.Worker > 0 ? location.OutputFile : null,
-                    lines
-                )
-            );
+            string? output = shell?.Worker > 0 ? location.OutputFile : null;
+            TimeSpan retryFor = (e as RemoteShellException)?.RetryFor ?? TimeSpan.Zero;
+            return (null, new(location.Host, location.Node, reason, output, lines) { RetryFor = retryFor });
         }
         finally
         {
             underWay.TryRemove(location.Node, out _);
+        }
+
+        async Task<string?> RunAsync()
+        {
+            limit.Renew();
+            shell = Run(location, credentials);
+            underWay.TryAdd(location.Node, shell);
+            string? verdict = await SendSettingsAsync(shell, settings, joined, limit.Token).ConfigureAwait(false);
+            limit.Renew();
+            return verdict;
         }
     }
 
@@ -122,7 +158,7 @@ internal sealed class WorkerStarter(PoolOptions options, ILogger? log = null)
     {
         if (location.IsHere && DirectWorker.IsNeeded)
             throw new PoolException("it has no shell, so its end is certain only after MasterGrace.");
-        string script = ShellScript.WaitForEnd(id);
+        string script = ShellScript.WaitForEnd(id, location.IsHere, options);
         return location.IsHere
             ? ShellProcess.Start("sh", ["-c", script])
             : RunThere(location.Settings, script, endsWithMaster: false);
@@ -143,6 +179,17 @@ internal sealed class WorkerStarter(PoolOptions options, ILogger? log = null)
         await shell.DisposeAsync().ConfigureAwait(false);
     }
 
+    private string ExplainExpiry(WorkerLocation location, ShellProcess? shell, bool isUploading)
+    {
+        string waiting =
+            isUploading ? "the host did not take the program. Check the network and the host's disk"
+            : location.IsHere || shell?.Worker > 0
+                ? "the worker did not join the pool. Check its output and the host's load"
+            : $"{ShellOf(location.Settings).Name} ran no command. Check that the host's login scripts wait for nothing";
+        return $"It was not ready within {options.StartTimeout.TotalSeconds} s of its last progress: {waiting}, or "
+            + "raise PoolOptions.StartTimeout.";
+    }
+
     /// <summary>Returns the reason of a failure, from the last output of the shell.</summary>
     private async Task<PoolStartFailure> ExplainAsync(
         ShellProcess shell,
@@ -155,8 +202,12 @@ internal sealed class WorkerStarter(PoolOptions options, ILogger? log = null)
         await shell.Ended.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         shell.Kill(withChildren: true);
         bool ran = shell.Worker > 0;
+        bool hasAnswered = ran || underWay.GetValueOrDefault(location.Node) != shell;
         IReadOnlyList<string> lines = shell.LastLines;
-        string remote = ShellOf(location.Settings).Name;
+        RemoteShellException? broken =
+            verdict is null && !location.IsHere
+                ? RemoteShellException.Of(ShellOf(location.Settings), location.Host, shell.ExitCode, lines, hasAnswered)
+                : null;
         string reason = verdict switch
         {
             _ when MissingPlatform(verdict) is not null =>
@@ -164,9 +215,7 @@ internal sealed class WorkerStarter(PoolOptions options, ILogger? log = null)
             _ when NoRoute.Read(verdict) is { } noRoute => noRoute.Reason,
             _ when lines.Any(DotNetProgram.LacksRuntime) =>
                 $"Its dotnet has no fitting runtime: {DotNetProgram.Remedy}.",
-            null when location.IsHere => $"sh exited with code {shell.ExitCode}.",
-            null when lines.Count > 0 => $"{remote} exited with code {shell.ExitCode}: {lines[^1]}",
-            null => $"{remote} exited with code {shell.ExitCode} before the worker had started.",
+            null => broken?.Message ?? $"sh exited with code {shell.ExitCode}.",
             _ when verdict.StartsWith(ShellScript.Error + " ", StringComparison.Ordinal) => verdict[
                 (ShellScript.Error.Length + 1)..
             ],
@@ -177,7 +226,10 @@ internal sealed class WorkerStarter(PoolOptions options, ILogger? log = null)
             _ => verdict,
         };
         await shell.DisposeAsync().ConfigureAwait(false);
-        return new PoolStartFailure(location.Host, location.Node, reason, ran ? location.OutputFile : null, lines);
+        return new PoolStartFailure(location.Host, location.Node, reason, ran ? location.OutputFile : null, lines)
+        {
+            RetryFor = broken?.RetryFor ?? TimeSpan.Zero,
+        };
     }
 
     private ShellProcess RunHere(WorkerLocation location, JoinCredentials credentials)
@@ -243,7 +295,7 @@ internal sealed class WorkerStarter(PoolOptions options, ILogger? log = null)
         RemoteShell shell = ShellOf(host);
         return ShellProcess.Start(
             shell.Program,
-            [.. shell.Arguments, host.Name, ShellScript.ForLoginShell(script)],
+            shell.ArgumentsFor(host.Name, script),
             begin: begin,
             endsWithMaster: endsWithMaster && !options.MasterFailover
         );
@@ -270,45 +322,5 @@ internal sealed class WorkerStarter(PoolOptions options, ILogger? log = null)
         return joined.IsCompletedSuccessfully
             ? null
             : await shell.Verdict.WaitAsync(cancellationToken).ConfigureAwait(false);
-    }
-
-    /// <summary>Sends the program to a host once, for all workers that start there.</summary>
-    private Task SendOnceAsync(PoolHost host, string platform, CancellationToken cancellationToken)
-    {
-        lock (gate)
-        {
-            if (!sending.TryGetValue((host.Name, host.Shell), out Task? sent) || sent.IsFaulted || sent.IsCanceled)
-                sending[(host.Name, host.Shell)] = sent = SendAsync(host, platform, cancellationToken);
-            return sent;
-        }
-    }
-
-    /// <summary>Sends the program to a host.</summary>
-    private async Task SendAsync(PoolHost host, string platform, CancellationToken cancellationToken)
-    {
-        WorkerFiles files = WorkerFiles.OfThisProcess();
-        ShellProcess shell = RunThere(host, ShellScript.Unpack(files.Hash + platform));
-        await using (shell.ConfigureAwait(false))
-        {
-            try
-            {
-                // The write blocks if the host stops reading.
-                await shell
-                    .WriteAsync(input => ProgramCache.WriteTarAsync(files.Read(platform), input))
-                    .WaitAsync(cancellationToken)
-                    .ConfigureAwait(false);
-                await shell.Ended.WaitAsync(cancellationToken).ConfigureAwait(false);
-            }
-            finally
-            {
-                shell.Kill(withChildren: true);
-            }
-
-            if (shell.ExitCode != 0)
-                throw new PoolException(
-                    $"The worker program could not be copied to the host's cache (exit code {shell.ExitCode}): "
-                        + $"{string.Join(' ', shell.LastLines)}"
-                );
-        }
     }
 }

@@ -18,14 +18,16 @@ internal sealed class ProgressLine : IDisposable
         timer = TimeProvider.System.CreateTimer(_ => Show(), null, Interval, Interval);
     }
 
+    /// <summary>Whether standard error is a terminal.</summary>
+    public static bool CanBeShown =>
+        !Console.IsErrorRedirected && Environment.GetEnvironmentVariable("TERM") is not (null or "" or "dumb");
+
     /// <summary>Begins to show a text that is made again and again.</summary>
     /// <param name="gate">Is held while something else is printed, too.</param>
     /// <param name="describe">Makes it.</param>
     /// <returns>Null if standard error is no terminal.</returns>
     public static ProgressLine? TryStart(Lock gate, Func<string> describe) =>
-        Console.IsErrorRedirected || Environment.GetEnvironmentVariable("TERM") is null or "" or "dumb"
-            ? null
-            : new ProgressLine(gate, describe);
+        CanBeShown ? new ProgressLine(gate, describe) : null;
 
     /// <summary>Clears the line, because something else is printed there. It comes again by itself.</summary>
     public void Clear()

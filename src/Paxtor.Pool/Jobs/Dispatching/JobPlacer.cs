@@ -56,7 +56,7 @@ internal sealed class JobPlacer(PoolNode localMember, LoadBalancer balancer)
                         && localMember.Time.GetElapsedTime(failedAt) < UnreachableMax
                     );
                 if (!mayComeBack)
-                    throw last ?? NoMember(method);
+                    throw last is JobCodeException refusal ? Refused(refusal) : last ?? NoMember(method);
                 await changed
                     .WaitAsync(LookEvery, TimeProvider.System, cancellationToken)
                     .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -128,16 +128,25 @@ internal sealed class JobPlacer(PoolNode localMember, LoadBalancer balancer)
     /// <summary>Returns the error for a job that no member takes.</summary>
     public PoolException NoMember(JobMethod? method)
     {
+        string failures = localMember.StartFailures;
         if (localMember.MissingWorkers is { Count: > 0 } missing)
             return new PoolException(
                 "No member of the pool can accept this job. Lost and not back within "
-                    + $"{localMember.Limits.StartTimeout.TotalSeconds} s: {string.Join(", ", missing)}. See the "
-                    + "master's log for why they fail to start."
+                    + $"{localMember.Limits.StartTimeout.TotalSeconds} s (PoolOptions.StartTimeout): "
+                    + $"{string.Join(", ", missing)}."
+                    + (failures.Length > 0 ? failures : " See the master's log for why they fail to start.")
             );
         return method is not null && RefusingMembers(method) is not null
-            ? method.NotMarked()
-            : new PoolException("No member of the pool can accept this job.");
+            ? Refused(method.NotMarked())
+            : new PoolException($"No member of the pool can accept this job.{failures}");
     }
+
+    /// <summary>
+    /// Returns the error for a job that all members have refused. A worker that did not start may be the one that it
+    /// needs.
+    /// </summary>
+    public JobCodeException Refused(JobCodeException refusal) =>
+        new(refusal.Message + localMember.StartFailures, refusal.InnerException);
 
     private HashSet<string>? Excluded(JobMethod method, string? node, bool onWorkers) =>
         node is not null ? null

@@ -232,9 +232,7 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
     private void GiveUp()
     {
         if (!slots.HasMembers())
-            Fail(
-                refusal is null ? jobs.Placer.NoMember(template.Method) : new JobCodeException(refusal.Message, refusal)
-            );
+            Fail(refusal is null ? jobs.Placer.NoMember(template.Method) : jobs.Placer.Refused(refusal));
         else if (!slots.HasMembers(jobs.Placer.IsWorker))
         {
             while (again.TryPeek(out Item? item) && item.Tries.WasLost)
@@ -346,6 +344,9 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
                     wake.TrySetResult();
                     return;
                 }
+
+                if (error is JobCodeException refused)
+                    error = jobs.Placer.Refused(refused);
             }
 
             if (error is not null && item.Tries.ShallRepeat(node, error))

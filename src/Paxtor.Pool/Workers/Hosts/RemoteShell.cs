@@ -13,6 +13,21 @@ internal sealed record RemoteShell(string Program, IReadOnlyList<string> Argumen
         Path.GetFileName(Name).Contains("ssh", StringComparison.OrdinalIgnoreCase)
         || Arguments.Any(static word => Path.GetFileNameWithoutExtension(word) == "ssh");
 
+    /// <summary>Returns all arguments with which it runs a script on a host.</summary>
+    /// <param name="host">The host.</param>
+    /// <param name="script">The script, for <c>sh</c>.</param>
+    /// <param name="forwards">Options of ssh.</param>
+    public string[] ArgumentsFor(string host, string script, params string[] forwards)
+    {
+        // With "ControlMaster auto" in the user's configuration, the first ssh would carry all others, and its end
+        // would be theirs. It still uses a shared connection that the user has opened. Wrappers may not take -o.
+        string[] unshared = IsOpenSsh(Name) ? ["-o", "ControlMaster=no"] : [];
+        return [.. Arguments, .. forwards, .. unshared, host, ShellScript.ForLoginShell(script)];
+    }
+
+    /// <summary>Whether a program is ssh itself.</summary>
+    public static bool IsOpenSsh(string program) => Path.GetFileName(program) is "ssh" or "ssh.exe";
+
     public bool Equals(RemoteShell? other) =>
         Program == other?.Program && Arguments.SequenceEqual(other.Arguments, StringComparer.Ordinal);
 

@@ -1,3 +1,6 @@
+using System.Net;
+using System.Net.Sockets;
+using Paxtor.Pool.Tests.Kit;
 using Paxtor.Pool.Workers;
 
 namespace Paxtor.Pool.Tests.Workers;
@@ -57,6 +60,80 @@ public sealed class TunnelTests
         await sshd.WhenIdleAsync();
     }
 
+    [Fact]
+    [Trait("Run", "Long")]
+    public async Task Map_Completes_WhenTheLaptopGetsAnotherAddress()
+    {
+        await using PodNetwork network = await MakeNetworkAsync();
+        await using Sshd sshd = await StartHostsAsync(network);
+        using TempFolder folder = new();
+        await File.WriteAllTextAsync(folder[".hosts.paxtor"], $"{Open} 2 workers=2");
+        await using ChildProcess master = StartMaster(network, sshd, folder, "default", "paused-map");
+        Assert.Equal("halfway", await master.LineAsync());
+
+        await network.MoveAsync("laptop");
+        await master.Input.WriteLineAsync();
+
+        Assert.Equal("completed", await master.LineAsync());
+        Assert.Equal(0, (await master.EndAsync()).Code);
+    }
+
+    [Fact]
+    [Trait("Run", "Full")]
+    public async Task Tunnel_ThatAnswers_IsShared()
+    {
+        await using Sshd sshd = await Sshd.StartAsync();
+        await using LocalNetwork network = await LocalNetwork.StartAsync();
+        SshTunnels tunnels = new(Wait.Limit, TimeProvider.System, new TestLog());
+        RemoteShell ssh = new("ssh", sshd.Arguments);
+        TunnelPorts ports = await OpenAsync(tunnels, ssh, network);
+
+        for (int i = 0; i < 3; i++)
+            Assert.Equal(ports, await tunnels.FindAsync(Sshd.HostA, ssh, CancellationToken.None));
+
+        await tunnels.CloseAsync(Sshd.HostA, ports);
+        Assert.False(tunnels.HasBroken(Sshd.HostA, ports));
+    }
+
+    [Fact]
+    [Trait("Run", "Full")]
+    public async Task Tunnel_ThatIsSilent_GetsNoMoreWorkers_AndEndsWithThePool()
+    {
+        await using Sshd sshd = await Sshd.StartAsync();
+        await using LocalNetwork network = await LocalNetwork.StartAsync();
+        SshTunnels tunnels = new(TimeSpan.FromMilliseconds(1), TimeProvider.System, new TestLog());
+        RemoteShell ssh = new("ssh", sshd.Arguments);
+        TunnelPorts first = await OpenAsync(tunnels, ssh, network);
+        Signals.Send(Assert.Single(sshd.Clients("-R")), Signals.SIGSTOP);
+
+        // The first call may only wait for the line that the opening has read.
+        await Wait.ForAsync(() => tunnels.FindAsync(Sshd.HostA, ssh, CancellationToken.None), static p => p is null);
+
+        Assert.NotEqual(first, await OpenAsync(tunnels, ssh, network));
+        Assert.Equal(2, sshd.Clients("-R").Length);
+        await tunnels.CloseAllAsync();
+        Assert.Empty(sshd.Clients("-R"));
+    }
+
+    [Fact]
+    public async Task Route_ThroughATunnel_DoesNotProbeTheMastersNode()
+    {
+        await using LocalNetwork network = await LocalNetwork.StartAsync();
+        using TcpListener node = new(IPAddress.Loopback, 0);
+        using TcpListener lifeline = new(IPAddress.Loopback, 0);
+        node.Start();
+        lifeline.Start();
+        WorkerSettings settings = new("w@h", network.Credentials with { Endpoint = "tunnelled.invalid:1" })
+        {
+            Tunnel = new(((IPEndPoint)node.LocalEndpoint).Port, ((IPEndPoint)lifeline.LocalEndpoint).Port),
+        };
+
+        MasterRoute.Find(settings, sshConnection: null);
+
+        using Socket probe = await lifeline.AcceptSocketAsync().WaitAsync(Wait.Limit);
+        Assert.False(node.Pending());
+    }
+
     [Theory]
     [InlineData("ssh -p 22", true)]
     [InlineData("sshpass -e ssh", true)]
@@ -66,6 +143,18 @@ public sealed class TunnelTests
     [InlineData("/home/me/.ssh/rsh", false)]
     public void OnlySsh_GetsItsOption(string command, bool expected) =>
         Assert.Equal(expected, SshCommand.Parse(command).IsSsh);
+
+    private static Task<TunnelPorts> OpenAsync(SshTunnels tunnels, RemoteShell ssh, LocalNetwork master) =>
+        tunnels.OpenAsync(
+            Sshd.HostA,
+            ssh,
+            new TunnelPorts(OwnPorts.Take(), OwnPorts.Take()),
+            master.Credentials with
+            {
+                LifelinePort = OwnPorts.Take(),
+            },
+            CancellationToken.None
+        );
 
     private static async Task<PodNetwork> MakeNetworkAsync()
     {
@@ -86,14 +175,16 @@ public sealed class TunnelTests
         return sshd;
     }
 
-    private static ChildProcess StartMaster(PodNetwork network, Sshd sshd, TempFolder folder, string host)
+    private static ChildProcess StartMaster(
+        PodNetwork network,
+        Sshd sshd,
+        TempFolder folder,
+        string host,
+        string tour = "remote-tour"
+    )
     {
         string program = Path.Combine(Tree.OutputOf("tests/Workers/PoolApp"), "PoolApp");
-        return network.Start(
-            "laptop",
-            "env",
-            ["-C", folder.Path, program, "remote-tour", host, "ssh", .. sshd.Arguments]
-        );
+        return network.Start("laptop", "env", ["-C", folder.Path, program, tour, host, "ssh", .. sshd.Arguments]);
     }
 
     /// <summary>Returns a line for each process of a program in a pod.</summary>

@@ -17,6 +17,31 @@ internal static class RemoteTour
         } while (Console.ReadLine() is not null);
     }
 
+    /// <summary>
+    /// Runs a map with the default limits. Halfway, it waits for a line of standard input before it takes more inputs.
+    /// </summary>
+    public static async Task MapWithPauseAsync(string[] arguments)
+    {
+        PoolOptions options = new() { RemoteShell = arguments[1], RemoteShellArguments = arguments[2..] };
+        await using WorkerPool pool = await WorkerPool.StartAsync(options);
+        Expect(3240, await pool.MapAsync(Inputs(), n => Echo(n)).AggregateAsync(0, static (sum, r) => sum + r.Result));
+        Console.WriteLine("completed");
+
+        static IEnumerable<int> Inputs()
+        {
+            for (int n = 1; n <= 80; n++)
+            {
+                if (n == 40)
+                {
+                    Console.WriteLine("halfway");
+                    Console.ReadLine();
+                }
+
+                yield return n;
+            }
+        }
+    }
+
     /// <param name="arguments">The master's host or "default", the remote shell, and its arguments.</param>
     public static async Task<WorkerPool> StartAsync(string[] arguments)
     {

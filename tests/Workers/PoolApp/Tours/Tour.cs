@@ -16,6 +16,7 @@ internal static class Tour
             ["doomed", var port] => LocalTour.BeDoomedAsync(port),
             ["child", var port] => LocalTour.BeChildAsync(port),
             ["remote-tour", .. var rest] => RemoteTour.RunAsync(rest),
+            ["paused-map", .. var rest] => RemoteTour.MapWithPauseAsync(rest),
             _ => null,
         };
         await (tour ?? Task.CompletedTask);
