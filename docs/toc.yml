@@ -70,6 +70,8 @@
       href: guides/fsharp.md
     - name: Worker pool
       href: guides/pool.md
+    - name: Pools over ssh
+      href: guides/pool-networks.md
     - name: Shell commands
       href: guides/pool-shell.md
 - name: Deploy

@@ -66,7 +66,8 @@ public sealed class PoolOptions
     /// <remarks>
     /// They are sent over standard input, so they may contain secrets. They are added to the remote shell's
     /// environment, or to the master's for workers on this machine, which do not inherit <c>DOTNET_STARTUP_HOOKS</c> or
-    /// variables that start with <c>PAXTOR</c>. Names consist of ASCII letters, digits and <c>_</c>.
+    /// variables that start with <c>PAXTOR</c>. Names consist of ASCII letters, digits and <c>_</c>. An absolute
+    /// <c>XDG_CACHE_HOME</c> also moves the pool's cache on remote hosts, and is visible in command lines there.
     /// </remarks>
     public IReadOnlyDictionary<string, string> Environment { get; set; } = new Dictionary<string, string>();
 
@@ -85,6 +86,10 @@ public sealed class PoolOptions
     /// (<c>-T -o BatchMode=yes -o ConnectTimeout=10</c>) and keeps its connection alive
     /// (<c>-o ServerAliveInterval=15</c>). On Windows, Ctrl+C also ends an ssh without <c>BatchMode=yes</c>.
     /// </summary>
+    /// <remarks>
+    /// If the program is <c>ssh</c>, <c>-o ControlMaster=no</c> follows them, so that no connection of the pool depends
+    /// on another. An option that is set here takes precedence.
+    /// </remarks>
     public IReadOnlyList<string> RemoteShellArguments { get; set; } =
     ["-T", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "-o", "ServerAliveInterval=15"];
 
@@ -197,10 +202,13 @@ public sealed class PoolOptions
     public bool MasterFailover { get; set; }
 
     /// <summary>
-    /// The timeout for starting one worker, including copying the program to its host: positive and at most 1 day. The
-    /// default is 60 s.
+    /// How long the start of a worker may make no progress: positive and at most 1 day. The default is 60 s.
     /// </summary>
-    /// <remarks>A worker that takes longer is not admitted to the pool, and exits.</remarks>
+    /// <remarks>
+    /// Each reply of its host is progress, and so is any part of the program that reaches the host. A worker that takes
+    /// longer is not admitted to the pool, and exits. Jobs that no other member can take wait this long for a lost
+    /// worker's host to come back.
+    /// </remarks>
     public TimeSpan StartTimeout { get; set; } = TimeSpan.FromSeconds(60);
 
     /// <summary>
