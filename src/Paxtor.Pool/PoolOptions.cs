@@ -78,6 +78,7 @@ public sealed class PoolOptions
     /// <remarks>
     /// Each worker's connection stays open, so that the master notices the worker's exit immediately. A worker keeps
     /// running if only that connection breaks. Login scripts may print anything, but must not read standard input.
+    /// A wrapper must pass on each line of output at once.
     /// </remarks>
     public string RemoteShell { get; set; } = "ssh";
 

@@ -90,7 +90,7 @@ internal sealed partial class LostWorkers(
         for (int failures = 1; ; failures++)
         {
             await Task.Delay(pause, node.Time, stopping).ConfigureAwait(false);
-            WorkerStart started = await start(location, stopping).ConfigureAwait(false);
+            WorkerStart started = await start(location with { IsRestart = true }, stopping).ConfigureAwait(false);
             if (started.Failure is null)
                 return started.Incarnation;
             stopping.ThrowIfCancellationRequested();
@@ -126,8 +126,11 @@ internal readonly record struct WorkerStart(long Incarnation, PoolStartFailure? 
 /// </summary>
 /// <param name="time">The clock.</param>
 /// <param name="limit">The time for which a lost worker is expected.</param>
-/// <param name="isComing">Whether a start of a worker is under way. That start has a limit of its own.</param>
-internal sealed class ExpectedWorkers(TimeProvider time, TimeSpan limit, Func<string, bool> isComing)
+/// <param name="startedAt">
+/// Returns when a worker's start began, if it is under way and its host has answered. A start that began within the
+/// limit is awaited, since it has a limit of its own.
+/// </param>
+internal sealed class ExpectedWorkers(TimeProvider time, TimeSpan limit, Func<string, long?> startedAt)
 {
     private readonly Dictionary<string, long> lostAt = new(StringComparer.Ordinal);
 
@@ -155,7 +158,8 @@ internal sealed class ExpectedWorkers(TimeProvider time, TimeSpan limit, Func<st
     public bool Contains(string node)
     {
         lock (lostAt)
-            return lostAt.TryGetValue(node, out long at) && (time.GetElapsedTime(at) < limit || isComing(node));
+            return lostAt.TryGetValue(node, out long at)
+                && time.GetElapsedTime(at, startedAt(node) ?? time.GetTimestamp()) < limit;
     }
 
     /// <summary>Records that members have left.</summary>

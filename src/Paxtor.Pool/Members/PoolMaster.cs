@@ -152,7 +152,7 @@ internal sealed partial class PoolMaster
             WorkerStarts begun = new(
                 WorkerLocation.Of(hosts, options.Name, here),
                 StartAndKeepAsync,
-                location => starter.HasAnswered(location.Node),
+                location => starter.AnsweredStart(location.Node) is not null,
                 Node.Time
             );
             starts.RemoveWhere(static start => start.IsCompleted);
@@ -184,8 +184,8 @@ internal sealed partial class PoolMaster
         }
     }
 
-    /// <inheritdoc cref="WorkerStarter.HasAnswered"/>
-    public bool HasAnswered(string worker) => starter.HasAnswered(worker);
+    /// <inheritdoc cref="WorkerStarter.AnsweredStart"/>
+    public long? AnsweredStart(string worker) => starter.AnsweredStart(worker);
 
     // The requests of members and lifelines.
 

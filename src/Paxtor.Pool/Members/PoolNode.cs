@@ -48,7 +48,7 @@ internal sealed partial class PoolNode : IAsyncDisposable
         Loggers = GuardedLoggerFactory.Of(loggers);
         log = Loggers.CreateLogger("Paxtor.Pool");
         ends = new MemberEndTimes(Time, Limits.MasterGrace);
-        lost = new ExpectedWorkers(Time, Limits.StartTimeout, worker => Control?.HasAnswered(worker) == true);
+        lost = new ExpectedWorkers(Time, Limits.StartTimeout, worker => Control?.AnsweredStart(worker));
         Copies = new Code.CopyProgress(Time, log);
         Table = new MemberTable(OnLeaving, OnChanged);
         Roster = Table;
@@ -107,7 +107,7 @@ internal sealed partial class PoolNode : IAsyncDisposable
 
     /// <summary>
     /// Whether a worker was lost within the last <see cref="PoolLimits.StartTimeout"/> and is not back yet, or this
-    /// master has reached its host again. The master starts it again, so a job that no member can take may wait for it.
+    /// master reached its host in that time. The master starts it again, so a job that no member can take may wait for it.
     /// <see cref="MembersChanged"/> reports its return. Thread-safe.
     /// </summary>
     public bool ExpectsWorkers => !masterLost.Task.IsCompleted && Control is not { IsStopping: true } && lost.Any;

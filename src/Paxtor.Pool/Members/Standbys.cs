@@ -122,7 +122,7 @@ internal sealed class Standbys(
                 here
             )
             .Where(l => l.Node != node.Name && members.All(m => m.Node != l.Node))
-            .Select(static l => l with { IsStandby = true });
+            .Select(l => l with { IsStandby = true, IsRestart = started.Task.IsCompleted });
     }
 
     /// <summary>Lets the standbys vote with this node.</summary>

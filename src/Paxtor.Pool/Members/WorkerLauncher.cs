@@ -107,9 +107,14 @@ internal sealed partial class WorkerLauncher(
         );
         WorkerStart result = await AttemptAsync(location, until.Token).ConfigureAwait(false);
         long failingSince = master.Time.GetTimestamp();
-        for (int attempts = 1; attempts < MaxAttempts && result.Failure is { } failure; attempts++)
+        TimeSpan patience = TimeSpan.Zero;
+        for (int attempts = 1; attempts < MaxAttempts && !location.IsRestart; attempts++)
         {
-            if (master.Time.GetElapsedTime(failingSince) >= failure.RetryFor)
+            if (result.Failure is not { } failure || failure.RetryFor == TimeSpan.Zero)
+                break;
+            // A connection that broke may be followed by a network that is unreachable for a while.
+            patience = failure.RetryFor > patience ? failure.RetryFor : patience;
+            if (master.Time.GetElapsedTime(failingSince) >= patience)
                 break;
             TimeSpan pause;
             lock (random)
@@ -122,9 +127,6 @@ internal sealed partial class WorkerLauncher(
             // The last error says more than the cancellation does.
             if (next.Failure is not null && until.IsCancellationRequested)
                 break;
-            // A failure of another kind has its own time.
-            if (next.Failure?.RetryFor != failure.RetryFor)
-                failingSince = master.Time.GetTimestamp();
             result = next;
         }
 

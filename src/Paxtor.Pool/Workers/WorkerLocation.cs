@@ -14,6 +14,9 @@ internal sealed record WorkerLocation(PoolHost Settings, string Node, bool IsHer
     /// <summary>Whether the worker takes no jobs, and becomes the master when that is lost.</summary>
     public bool IsStandby { get; init; }
 
+    /// <summary>Whether the worker replaces a lost one. Then the caller repeats a start that fails.</summary>
+    public bool IsRestart { get; init; }
+
     /// <summary>The name or address of the host, with a user before it if one was set.</summary>
     public string Host => Settings.Name;
 

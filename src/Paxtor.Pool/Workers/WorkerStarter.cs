@@ -15,6 +15,12 @@ namespace Paxtor.Pool.Workers;
 /// </summary>
 internal sealed class WorkerStarter
 {
+    /// <summary>
+    /// Enough for one more attempt. A connection falls silent when this machine gets another address, and ssh may
+    /// notice that later than the limit of the start does.
+    /// </summary>
+    private static readonly TimeSpan RetryStallFor = TimeSpan.FromSeconds(1);
+
     private readonly Jobs.JobCulture culture = Jobs.JobCulture.Current;
     private readonly PoolOptions options;
     private readonly string remoteShell;
@@ -23,7 +29,7 @@ internal sealed class WorkerStarter
     private readonly TimeProvider time;
 
     /// <summary>The first shell of each start that is under way.</summary>
-    private readonly ConcurrentDictionary<string, ShellProcess> underWay = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, (ShellProcess Shell, long At)> underWay = new(StringComparer.Ordinal);
 
     /// <param name="options">The settings of the pool.</param>
     /// <param name="log">The logger, if any.</param>
@@ -49,9 +55,14 @@ internal sealed class WorkerStarter
 
     public SshTunnels Tunnels { get; }
 
-    /// <summary>Whether a worker is being started, and the shell on its host has answered.</summary>
-    public bool HasAnswered(string worker) =>
-        underWay.TryGetValue(worker, out ShellProcess? shell) && (shell.Worker > 0 || shell.Verdict.IsCompleted);
+    /// <summary>
+    /// Returns the timestamp at which a worker's start began. Null unless it is under way, and the shell on its host has
+    /// answered.
+    /// </summary>
+    public long? AnsweredStart(string worker) =>
+        underWay.TryGetValue(worker, out var start) && (start.Shell.Worker > 0 || start.Shell.Verdict.IsCompleted)
+            ? start.At
+            : null;
 
     /// <summary>
     /// Starts a worker, and waits until it has joined, or has made no progress for
@@ -80,7 +91,8 @@ internal sealed class WorkerStarter
             MayTunnel = !location.IsHere && remote.IsSsh,
         };
         using StartLimit limit = new(options.StartTimeout, location.NodeHost, copies, time, cancellationToken);
-        bool isUploading = false;
+        // What has gone wrong if the limit expires while the worker's shell is not running.
+        string? stall = null;
         try
         {
             settings = settings with
@@ -91,18 +103,18 @@ internal sealed class WorkerStarter
             if (MissingPlatform(verdict) is { } platform)
             {
                 await shell!.DisposeAsync().ConfigureAwait(false);
-                isUploading = true;
+                stall = "the host did not take the program. Check the network and the host's disk";
                 // On this machine, this happens only if the cache was emptied just now. The program is never sent here
                 // through the remote shell.
                 if (!location.IsHere)
                     await uploads.SendAsync(location, remote, platform, limit.Token).ConfigureAwait(false);
-                isUploading = false;
                 verdict = await RunAsync().ConfigureAwait(false);
             }
 
             if (settings is { MayTunnel: true, Tunnel: null } && NoRoute.Read(verdict) is { Free: var free })
             {
                 await shell!.DisposeAsync().ConfigureAwait(false);
+                stall = "the tunnel did not open. Check the network";
                 TunnelPorts ports = await Tunnels
                     .OpenAsync(location.Host, remote, free, credentials, limit.Token)
                     .ConfigureAwait(false);
@@ -123,7 +135,7 @@ internal sealed class WorkerStarter
         {
             string reason =
                 e is not OperationCanceledException ? e.Message
-                : limit.HasExpired ? ExplainExpiry(location, shell, isUploading)
+                : limit.HasExpired ? ExplainExpiry(location, shell, stall)
                 : "It was not ready yet when the start was cancelled.";
             IReadOnlyList<string> lines = shell?.LastLines ?? [];
             // A remote shell may be a script, or have a proxy command.
@@ -131,7 +143,10 @@ internal sealed class WorkerStarter
             if (shell is not null)
                 await EndAsync(shell).ConfigureAwait(false);
             string? output = shell?.Worker > 0 ? location.OutputFile : null;
-            TimeSpan retryFor = (e as RemoteShellException)?.RetryFor ?? TimeSpan.Zero;
+            TimeSpan retryFor =
+                limit.HasExpired && stall is not null
+                    ? RetryStallFor
+                    : (e as RemoteShellException)?.RetryFor ?? TimeSpan.Zero;
             return (null, new(location.Host, location.Node, reason, output, lines) { RetryFor = retryFor });
         }
         finally
@@ -142,8 +157,9 @@ internal sealed class WorkerStarter
         async Task<string?> RunAsync()
         {
             limit.Renew();
+            stall = null;
             shell = Run(location, credentials);
-            underWay.TryAdd(location.Node, shell);
+            underWay.TryAdd(location.Node, (shell, time.GetTimestamp()));
             string? verdict = await SendSettingsAsync(shell, settings, joined, limit.Token).ConfigureAwait(false);
             limit.Renew();
             return verdict;
@@ -179,14 +195,13 @@ internal sealed class WorkerStarter
         await shell.DisposeAsync().ConfigureAwait(false);
     }
 
-    private string ExplainExpiry(WorkerLocation location, ShellProcess? shell, bool isUploading)
+    private string ExplainExpiry(WorkerLocation location, ShellProcess? shell, string? stall)
     {
-        string waiting =
-            isUploading ? "the host did not take the program. Check the network and the host's disk"
-            : location.IsHere || shell?.Worker > 0
+        stall ??=
+            location.IsHere || shell?.Worker > 0
                 ? "the worker did not join the pool. Check its output and the host's load"
-            : $"{ShellOf(location.Settings).Name} ran no command. Check that the host's login scripts wait for nothing";
-        return $"It was not ready within {options.StartTimeout.TotalSeconds} s of its last progress: {waiting}, or "
+                : $"{ShellOf(location.Settings).Name} ran no command. Check that the host's login scripts wait for nothing";
+        return $"It was not ready within {options.StartTimeout.TotalSeconds} s of its last progress: {stall}, or "
             + "raise PoolOptions.StartTimeout.";
     }
 
@@ -202,7 +217,7 @@ internal sealed class WorkerStarter
         await shell.Ended.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         shell.Kill(withChildren: true);
         bool ran = shell.Worker > 0;
-        bool hasAnswered = ran || underWay.GetValueOrDefault(location.Node) != shell;
+        bool hasAnswered = ran || underWay.GetValueOrDefault(location.Node).Shell != shell;
         IReadOnlyList<string> lines = shell.LastLines;
         RemoteShellException? broken =
             verdict is null && !location.IsHere

@@ -19,12 +19,12 @@ internal sealed class RemoteShellException(string message, TimeSpan retryFor) : 
 
     /// <summary>
     /// What OpenSSH prints. The first cause that fits counts, because an error on a jump host is followed by the lines
-    /// of a dropped connection.
+    /// of a dropped connection. A text must not also fit a mere warning.
     /// </summary>
     private static readonly Cause[] Causes =
     [
         new(
-            ["IDENTIFICATION HAS CHANGED"],
+            ["has changed and you have requested strict checking"],
             TimeSpan.Zero,
             "Run 'ssh {0}' to see which key has changed. If you know why, remove the old one with 'ssh-keygen -R'."
         ),
@@ -40,7 +40,11 @@ internal sealed class RemoteShellException(string message, TimeSpan retryFor) : 
                 + "the key to ssh-agent if it has a passphrase."
         ),
         new(["administratively prohibited"], TimeSpan.Zero, "Set AllowTcpForwarding yes on the jump host."),
-        new(["port forwarding failed"], TimeSpan.Zero, "Check the forwardings in your ssh configuration."),
+        new(
+            ["Error: remote port forwarding failed"],
+            TimeSpan.Zero,
+            "Check the forwardings in your ssh configuration."
+        ),
         new(["Temporary failure in name resolution"], ForUnreachable, "Check the host's name, and this machine's DNS."),
         new(
             ["Could not resolve hostname", "Name or service not known"],
@@ -48,7 +52,7 @@ internal sealed class RemoteShellException(string message, TimeSpan retryFor) : 
             "Check the host's name, or give its address."
         ),
         new(
-            ["connect to host", "connect failed", "Connection refused", "No route to host"],
+            ["connect to host", "connect failed", "Connection refused", "No route to host", "during banner exchange"],
             ForUnreachable,
             "Check that the host is running, and that its sshd can be reached from this machine."
         ),

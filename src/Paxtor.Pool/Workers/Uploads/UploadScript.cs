@@ -47,7 +47,8 @@ internal static class UploadScript
             // A directory appears complete, so one without the program was damaged later, and would block the move.
             $"if [ -d \"$d/{name}\" ]; then {isStored} && {{ echo {Mark} {Done}; exit 0; }}; rm -rf \"$d/{name}\"; fi",
             "mkdir -p \"$d\" && t=$(mktemp -d \"$d/tmp.XXXXXX\") || fail",
-            "r=; trap 'kill $r 2>/dev/null; rm -rf \"$t\"' EXIT; trap 'exit 1' HUP INT TERM PIPE",
+            // On a signal that it can catch, a subshell of bash that has just begun would run this trap as well.
+            "r=; trap 'kill -9 $r 2>/dev/null; rm -rf \"$t\"' EXIT; trap 'exit 1' HUP INT TERM PIPE",
             $"mkdir \"$t/{name}\" || fail",
             $"w=; for s in \"$d\"/{files.HashesOfSameAssemblies}{platform}",
             $"do if [ \"$(ls \"$s\" 2>/dev/null | wc -l)\" -eq {files.Files.Count + 1} ]",
@@ -55,7 +56,7 @@ internal static class UploadScript
             $"z=cat; if command -v gzip >/dev/null; then z='gzip -dc'; w=\"$w {Gzip}\"; fi",
             $"echo {Mark} {Wants} $w; read n; : >\"$t/archive\" || fail",
             $"while sleep 1 >/dev/null 2>&1 && g=$(wc -c <\"$t/archive\"); do echo {Mark} {Got} $g || break; done & r=$!",
-            "cat >>\"$t/archive\" || fail; kill $r",
+            "cat >>\"$t/archive\" || fail; { kill -9 $r; wait $r; } 2>/dev/null; r=",
             // A connection that breaks may look like the end of the input.
             "[ \"$(wc -c <\"$t/archive\")\" -eq \"$n\" ] || exit 255",
             $"$z <\"$t/archive\" | tar -x -f - -C \"$t/{name}\" || fail",

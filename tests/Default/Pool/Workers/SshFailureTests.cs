@@ -16,7 +16,11 @@ public sealed class SshFailureTests
 
     [Theory]
     [InlineData("Host key verification failed.", 0, "Run 'ssh a' once")]
-    [InlineData("@ REMOTE HOST IDENTIFICATION HAS CHANGED! @\nHost key verification failed.", 0, "ssh-keygen -R")]
+    [InlineData(
+        "Host key for a has changed and you have requested strict checking.\nHost key verification failed.",
+        0,
+        "ssh-keygen -R"
+    )]
     [InlineData("me@a: Permission denied (publickey).", 0, "ssh-copy-id a")]
     [InlineData($"me@jump: Permission denied (publickey).\n{Dropped}", 0, "ssh-copy-id")]
     [InlineData("ssh: Could not resolve hostname a: Name or service not known", 0, "host's name")]
@@ -26,11 +30,11 @@ public sealed class SshFailureTests
     [InlineData("ssh: connect to host a port 22: Connection timed out", 10, "host is running")]
     [InlineData($"channel 0: open failed: connect failed: Connection refused{ViaJump}", 10, "host is running")]
     [InlineData(Dropped, 30, "MaxStartups")]
-    [InlineData("Connection timed out during banner exchange", 30, "MaxStartups")]
+    [InlineData("Connection timed out during banner exchange", 10, "host is running")]
     [InlineData("command-line: line 0: Bad configuration option: x", 0.5, "'ssh a sh -c true'")]
     public void Cause_IsQuoted_WithItsRemedy_AndRetriedIfItMayPass(string said, double seconds, string remedy)
     {
-        string[] lines = ["Welcome", .. said.Split('\n')];
+        string[] lines = ["Warning: remote port forwarding failed for listen port 8000", .. said.Split('\n')];
 
         RemoteShellException error = RemoteShellException.Of(Ssh, "a", 255, lines, hasAnswered: false);
 
@@ -57,15 +61,17 @@ public sealed class SshFailureTests
     }
 
     [Fact]
-    public void LostWorker_IsExpectedBeyondTheLimit_WhileItsStartIsUnderWay()
+    public void LostWorker_IsExpectedBeyondTheLimit_OnlyDuringAStartThatBeganInTime()
     {
         ManualTime time = new();
-        bool isComing = true;
-        ExpectedWorkers expected = new(time, TimeSpan.FromMinutes(1), _ => isComing);
+        long? startedAt = time.GetTimestamp();
+        ExpectedWorkers expected = new(time, TimeSpan.FromMinutes(1), _ => startedAt);
         expected.Expect("w");
         time.Advance(TimeSpan.FromMinutes(2));
         Assert.True(expected.Any);
-        isComing = false;
+        startedAt = null;
+        Assert.False(expected.Any);
+        startedAt = time.GetTimestamp();
         Assert.False(expected.Any);
     }
 

@@ -40,8 +40,10 @@ public sealed class UploadTests : IDisposable
         await workers.GoneAsync();
     }
 
-    [Fact]
-    public async Task ProgramWithOtherSettings_SendsOnlyThese()
+    [Theory]
+    [InlineData("sh")]
+    [InlineData("bash --posix")]
+    public async Task ProgramWithOtherSettings_SendsOnlyThese(string shell)
     {
         WorkerFiles files = WorkerFiles.OfThisProcess();
         string other = Path.Combine(Cache, files.HashesOfSameAssemblies.Replace('?', '0'));
@@ -50,7 +52,7 @@ public sealed class UploadTests : IDisposable
             File.Copy(path, Path.Combine(other, name));
         await File.WriteAllTextAsync(Path.Combine(other, WorkerFiles.RuntimeConfigName), "not these");
 
-        await UseAsync(Options(Host(Counted)));
+        await UseAsync(Options(Host($"tee -a {folder["sent"]} | eval \"{shell} ${{2#sh }}\"")));
 
         Assert.InRange(SentBytes, 1, 2_000);
     }
@@ -144,7 +146,12 @@ public sealed class UploadTests : IDisposable
             Assert.False(start.IsCompleted);
         }
 
-        time.Advance(options.StartTimeout);
+        // Another report of the host may be on its way.
+        await Wait.UntilAsync(() =>
+        {
+            time.Advance(options.StartTimeout);
+            return start.IsCompleted;
+        });
         PoolStartFailure? failure = (await start.WaitAsync(Wait.Limit)).Failure;
         Assert.StartsWith(
             "It was not ready within 60 s of its last progress: the host did not take",
