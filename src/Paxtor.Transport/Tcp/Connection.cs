@@ -44,6 +44,9 @@ internal sealed class Connection
 
     /// <summary>Whether all was received on the old socket.</summary>
     private bool hasReceivedMoved;
+
+    /// <summary>Whether a send has failed. The connection is lost when the receives have emptied the socket.</summary>
+    private bool hasSendFailed;
     private bool refused;
     private bool receiving;
     private bool sending;
@@ -154,7 +157,7 @@ internal sealed class Connection
     public void Flush()
     {
         dirty = false;
-        if (IsClosed || sending || !outgoing.HasGathered)
+        if (IsClosed || sending || hasSendFailed || !outgoing.HasGathered)
             return;
         SwapOutgoing();
         SendMore();
@@ -172,7 +175,7 @@ internal sealed class Connection
         old = sender;
         next = other;
         SetCallbacks(other);
-        if (!sending && !endSent)
+        if (!sending && !endSent && !hasSendFailed)
         {
             SwapOutgoing();
             SendMore();
@@ -387,7 +390,10 @@ internal sealed class Connection
     {
         if (sender.Sent <= 0)
         {
-            table.ConnectionLost(this, sender.Error ?? "socket error", isFault: false);
+            // The last frames of a peer that has crashed may still be unread.
+            hasSendFailed = (receiving || handling) && !IsMoving && !draining;
+            if (!hasSendFailed)
+                table.ConnectionLost(this, sender.Error ?? "socket error", isFault: false);
             return false;
         }
 
