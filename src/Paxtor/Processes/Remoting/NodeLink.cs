@@ -475,7 +475,8 @@ internal sealed class NodeLink : LoopItem
         Flush();
     }
 
-    private void Flush()
+    /// <summary>Gives the frames to the network, as far as it has room.</summary>
+    public void Flush()
     {
         List<(IFrameSender Sender, Exception Reason)>? unsent = null;
         IsUsed = true;

@@ -33,6 +33,9 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
     private readonly Func<bool> listens;
     private readonly MailboxFlowControl flowControl;
 
+    /// <summary>The actions of <see cref="AfterWrite"/> that run at the end of this turn.</summary>
+    private readonly Queue<Action> afterWrite = new();
+
     /// <summary>
     /// All links, in the simulator only. Its runs must repeat, so the state of a link must not depend on the garbage
     /// collector.
@@ -151,11 +154,26 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
 
     private void Flush()
     {
-        if (!flushNeeded)
-            return;
-        flushNeeded = false;
-        Network.Flush();
+        if (flushNeeded)
+        {
+            flushNeeded = false;
+            Network.Flush();
+        }
+
+        while (afterWrite.TryDequeue(out Action? action))
+            action();
     }
+
+    public void AfterWrite(string node, Action action) =>
+        Loop.Post(
+            static s =>
+            {
+                // The link's own item may come later, if another sender's thread is about to post it.
+                s.Remoting.LinkOf(s.Node)?.Flush();
+                s.Remoting.afterWrite.Enqueue(s.Action);
+            },
+            (Remoting: this, Node: node, Action: action)
+        );
 
     public ProcessEndpoint CreateEndpoint(Pid pid, CallOptions options) =>
         new RemoteEndpoint(this, new RemoteTarget(this, LinkTo(pid.Node), pid, null, options));
