@@ -232,10 +232,12 @@ public partial interface IPool
     /// 128 MiB of results are unread, and no inputs are read while 128 MiB of jobs await a retry.</para>
     /// <para>If the number of inputs is known and jobs take under 125 ms, a worker gets them in batches: up to 64 jobs
     /// or half a second of work ahead, which other callers' jobs overtake only with <see cref="JobOptions.Priority"/>.
-    /// Results may arrive 0.3 s late. A crash costs each job of the batch an attempt, and finished ones whose results
-    /// had not left run again. A batch that would take more than a second is placed anew, unless jobs with a lower
-    /// priority wait behind it. There are no batches if lost jobs are not rerun or failed ones are, or with
-    /// <see cref="JobOptions.Node"/> or <see cref="MapOptions.MaxConcurrency"/>.</para>
+    /// A batch that would take more than a second is placed anew, unless jobs with a lower priority wait behind it.
+    /// There are no batches if failed jobs are rerun, or with <see cref="JobOptions.Node"/> or
+    /// <see cref="MapOptions.MaxConcurrency"/>.</para>
+    /// <para>Each result is sent before the next job gets its slot. A crash costs an attempt only for as many of the
+    /// map's jobs as fit into the worker's slots. Nothing is sent ahead if lost jobs are not rerun, to attached nodes,
+    /// or once a job has waited for nested jobs.</para>
     /// <para>An argument that does not depend on the input is serialized once, when the map starts. A large one is sent
     /// once per worker, which caches such values in up to an eighth of its memory and evicts the least recently used.
     /// The worker's jobs share one copy of it if the parameter's type is read-only. Otherwise each job deserializes its

@@ -26,7 +26,7 @@ public sealed class JobLostException(string node, Pid? pid, string job, string w
     /// <summary>Whether no other job ran on the member. Then this one has probably ended it.</summary>
     internal bool WasAlone { get; init; }
 
-    /// <summary>Whether it is known that the job had not begun.</summary>
+    /// <summary>Whether the job was still waiting for its turn, so that the loss costs it no attempt.</summary>
     internal bool WasWaiting { get; init; }
 
     /// <inheritdoc/>

@@ -49,6 +49,9 @@ internal sealed class JobOutcome() : IBuiltInPayload<JobOutcome>
     /// <summary>See <see cref="Cultures.IsImitated"/>.</summary>
     public bool LackedCulture { get; init; }
 
+    /// <summary>Whether the job freed its slots for a while, so that jobs behind it could begin.</summary>
+    public bool FreedSlots { get; init; }
+
     void IBuiltInPayload.Write(PayloadWriter writer)
     {
         writer.Write(JobOutcomeProto.NumberField, Number);
@@ -74,6 +77,8 @@ internal sealed class JobOutcome() : IBuiltInPayload<JobOutcome>
             writer.Write(JobOutcomeProto.IsInPiecesField, true);
         if (LackedCulture)
             writer.Write(JobOutcomeProto.LackedCultureField, true);
+        if (FreedSlots)
+            writer.Write(JobOutcomeProto.FreedSlotsField, true);
     }
 
     static JobOutcome IBuiltInPayload<JobOutcome>.Read(PayloadReader reader) =>
@@ -93,6 +98,7 @@ internal sealed class JobOutcome() : IBuiltInPayload<JobOutcome>
             Exception = reader.Find<ReadOnlyMemory<byte>>(JobOutcomeProto.ExceptionField),
             IsInPieces = reader.Find<bool>(JobOutcomeProto.IsInPiecesField),
             LackedCulture = reader.Find<bool>(JobOutcomeProto.LackedCultureField),
+            FreedSlots = reader.Find<bool>(JobOutcomeProto.FreedSlotsField),
         };
 }
 

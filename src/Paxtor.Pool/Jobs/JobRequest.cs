@@ -39,7 +39,7 @@ internal sealed class JobRequest : IBuiltInPayload<JobRequest>
     /// <summary>Whether the member may give the job back while it waits.</summary>
     public bool MayBeGivenBack { get; init; }
 
-    /// <summary>Whether a map has sent it ahead of a free slot, for <see cref="JobBatches"/>.</summary>
+    /// <summary>Whether a map has sent it ahead of a free slot, and wants it back if it waits long.</summary>
     public bool IsBatched { get; init; }
 
     /// <summary>See <see cref="JobOptions.Timeout"/>.</summary>
@@ -86,7 +86,7 @@ internal sealed class JobRequest : IBuiltInPayload<JobRequest>
         if (MayBeGivenBack)
             writer.Write(JobRequestProto.MayBeGivenBackField, MayBeGivenBack);
         if (IsBatched)
-            writer.Write(JobRequestProto.IsBatchedField, IsBatched);
+            writer.Write(JobRequestProto.IsSentAheadField, IsBatched);
         if (Timeout is { } timeout)
             writer.Write(JobRequestProto.TimeoutField, timeout);
         if (Culture is not null)
@@ -109,7 +109,9 @@ internal sealed class JobRequest : IBuiltInPayload<JobRequest>
             Labels = labels.Split(',', StringSplitOptions.RemoveEmptyEntries),
             IsAlone = reader.Find<bool>(JobRequestProto.IsAloneField),
             MayBeGivenBack = reader.Find<bool>(JobRequestProto.MayBeGivenBackField),
-            IsBatched = reader.Find<bool>(JobRequestProto.IsBatchedField),
+            IsBatched =
+                reader.Find<bool>(JobRequestProto.IsSentAheadField)
+                || reader.Find<bool>(JobRequestProto.IsBatchedField),
             Timeout = reader.Find<TimeSpan?>(JobRequestProto.TimeoutField),
             Culture = reader.Find<byte[]?>(JobRequestProto.CultureField) is { } culture ? JobCulture.Of(culture) : null,
         };

@@ -28,7 +28,10 @@ public sealed class JobResult<TIn, TOut>
     /// <summary>The member that ran the last attempt, or null if no member received the job.</summary>
     public string? Node { get; }
 
-    /// <summary>The number of times the job was started.</summary>
+    /// <summary>
+    /// The number of times the job was started. Waiting behind other jobs of the map on a worker that is lost does not
+    /// count.
+    /// </summary>
     public int Attempts { get; }
 
     /// <summary>The exception with which the job failed, or null if it succeeded.</summary>

@@ -8,7 +8,8 @@ public sealed record MapOptions : JobOptions
 
     /// <summary>
     /// The maximum number of jobs in flight, at least 1. The default is null, which allows as many as fit into the
-    /// members' slots, and up to 64 more for each member if jobs are short. A value also turns batches off.
+    /// members' slots, and up to 64 more for each worker if jobs are short and lost jobs are rerun. A value also turns
+    /// batches off.
     /// </summary>
     public int? MaxConcurrency { get; init; }
 
@@ -17,10 +18,9 @@ public sealed record MapOptions : JobOptions
     /// </summary>
     public IProgress<MapProgress>? Progress { get; init; }
 
-    /// <summary>
-    /// Whether the jobs can go to another member, and run again if their batch is lost. That uses up an attempt, which
-    /// a job that is retried for its own errors would miss.
-    /// </summary>
-    internal bool AllowsBatches =>
-        Node is null && MaxConcurrency is null && RunAgainWhenLost && !RunAgainWhenFailed && MaxAttempts > 1;
+    /// <summary>Whether a job may run again if it is lost with its worker.</summary>
+    internal bool RerunsLostJobs => RunAgainWhenLost && MaxAttempts > 1;
+
+    /// <summary>Whether workers may get batches, whose jobs go to another member if they wait long.</summary>
+    internal bool AllowsBatches => Node is null && MaxConcurrency is null && RerunsLostJobs && !RunAgainWhenFailed;
 }

@@ -216,7 +216,7 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
     )
     {
         string node = placement.Node;
-        PendingJob pending = new(Interlocked.Increment(ref lastNumber), job, tries.IsAlone);
+        PendingJob pending = new(Interlocked.Increment(ref lastNumber), job, tries.IsAlone) { Line = placement.Line };
         JobRequest request = RequestOf(job, tries.Options, pending.Number, output, tries, placement.IsBatched);
         Watch(node, pending);
         try
@@ -347,7 +347,10 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
         {
             // Otherwise the job has ended, or is no longer awaited.
             if (memberOf.TryGetValue(pending.Number, out MemberJobs? memberJobs))
+            {
+                await SettleAsync(memberJobs).ConfigureAwait(false);
                 await FailAsync(memberJobs, [pending], e.Reason).ConfigureAwait(false);
+            }
         }
 #pragma warning disable CA1031 // The caller that awaits the job gets it.
         catch (Exception e)
@@ -417,7 +420,27 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
         }
 
         byMember.TryRemove(new KeyValuePair<string, MemberJobs>(memberJobs.Node, memberJobs));
+        await SettleAsync(memberJobs).ConfigureAwait(false);
         await FailAsync(memberJobs, memberJobs.End(), reason).ConfigureAwait(false);
+    }
+
+    /// <summary>Takes the last results of a lost member, and notes which of its other jobs had not begun.</summary>
+    private async Task SettleAsync(MemberJobs memberJobs)
+    {
+        try
+        {
+            // The news of the loss overtakes results that are still in the mailbox. This call does not.
+            await localMember
+                .GetNamed<IJobResults>(IJobResults.Name, Node, NoTimeout)
+                .BeginsAloneAsync(0)
+                .ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is PaxtorException or ObjectDisposedException)
+        {
+            // This node is stopping, so no result is handled any more.
+        }
+
+        memberJobs.MarkWaiting();
     }
 
     /// <summary>Fails jobs whose member is lost. Their errors say how it ended, if that is known soon.</summary>
@@ -451,6 +474,7 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
         using OutputTarget output = OutputFor(asked);
         MapSlots slots = new(balancer, TimeProvider.System, asked.MaxConcurrency, asked.Node, asked.Processors)
         {
+            RerunsJobsOf = node => asked.RerunsLostJobs && (node == Node || Placer.IsWorker(node)),
             TakesBatches = asked.AllowsBatches ? Placer.IsWorker : null,
         };
         foreach (string node in Placer.RefusingMembers(template.Method) ?? [])

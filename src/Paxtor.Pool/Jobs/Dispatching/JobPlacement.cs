@@ -20,6 +20,9 @@ internal sealed class JobPlacement(string node, Placement? counted, LoadBalancer
     /// <inheritdoc cref="JobRequest.IsBatched"/>
     public bool IsBatched { get; init; }
 
+    /// <summary>The line in which the job may wait on the member. Null if it may not run again after a loss.</summary>
+    public MapLine? Line { get; init; }
+
     /// <summary>The clock's timestamp of the choice. Null if the balancer gives no jobs to this member.</summary>
     public long? At => counted?.At;
 

@@ -72,7 +72,7 @@ internal sealed class JobTries(JobDispatcher jobs, JobOptions options)
     {
         if (error is JobLostException lost)
         {
-            WasLost = true;
+            WasLost |= !lost.WasWaiting;
             await jobs.WhenEndedAsync(node, lost.Number, cancellationToken).ConfigureAwait(false);
             return;
         }

@@ -51,6 +51,12 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
     private bool reading;
     private bool exhausted;
 
+    /// <summary>
+    /// Whether a job has freed its slots, as for nested jobs. Jobs that are sent ahead would then begin out of their
+    /// <see cref="MapLine"/>, and one that kills its worker would not be blamed.
+    /// </summary>
+    private volatile bool freesSlots;
+
     /// <summary>Whether no job begins until the reader asks for a result.</summary>
     private bool waitsForReader = true;
 
@@ -180,7 +186,7 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
             waitsForReader = !results.HasRoom(slots.Running);
             if (waitsForReader || ending.IsCancellationRequested || failure is not null)
                 return pumping = false;
-            slots.SendsAhead = results.HasRoomAhead(slots.Running, Volatile.Read(ref runningBytes));
+            slots.SendsAhead = !freesSlots && results.HasRoomAhead(slots.Running, Volatile.Read(ref runningBytes));
             slots.Unfinished = total - ended ?? 0;
             placement = Take(out item);
             if (placement is null && !BeginReading())
@@ -291,6 +297,8 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
             Interlocked.Add(ref runningBytes, bytes = item.InputBytes);
             JobOutcome outcome = await running.ConfigureAwait(false);
             item.Ran = outcome.Ran;
+            if (outcome.FreedSlots)
+                freesSlots = true;
             long before = GC.GetAllocatedBytesForCurrentThread();
             try
             {

@@ -9,8 +9,9 @@ namespace Paxtor.Pool.Jobs;
 /// <see cref="OneAheadMs"/> says.
 /// </summary>
 /// <remarks>
-/// While many inputs are known to be left, workers get <see cref="JobBatches"/> of short jobs, which shrink towards the
-/// end (guided self-scheduling).
+/// While many inputs are known to be left, workers get batches of short jobs, which cover the round trip of a slow
+/// link, and shrink towards the end (guided self-scheduling). See also <see cref="BatchPace"/> and
+/// <see cref="MapLine"/>.
 /// </remarks>
 /// <param name="balancer">Knows the loads of the members.</param>
 /// <param name="time">The clock.</param>
@@ -49,6 +50,9 @@ internal sealed class MapSlots(
 
     /// <summary>The members that <see cref="TakesBatches"/> holds for.</summary>
     private HashSet<string> batching = [];
+
+    /// <summary>The members that <see cref="RerunsJobsOf"/> holds for.</summary>
+    private HashSet<string> rerunning = [];
     private int allCores;
 
     /// <summary>
@@ -65,6 +69,12 @@ internal sealed class MapSlots(
 
     /// <summary>Whether short jobs may be sent ahead.</summary>
     public bool SendsAhead { get; set; } = true;
+
+    /// <summary>
+    /// Whether jobs run again if they are lost with a member. Other members get none ahead, since a crash would fail
+    /// jobs that never began.
+    /// </summary>
+    public Func<string, bool> RerunsJobsOf { get; init; } = static _ => true;
 
     /// <summary>Whether a member may get batches. Null for none.</summary>
     public Func<string, bool>? TakesBatches { get; init; }
@@ -112,6 +122,7 @@ internal sealed class MapSlots(
                 return new JobPlacement(node, placement, balancer)
                 {
                     IsBatched = Unfinished > 0 && batching.Contains(node) && running[node] > AtOnce(member),
+                    Line = rerunning.Contains(node) ? new MapLine(this, AtOnce(member)) : null,
                 };
             }
 
@@ -205,13 +216,16 @@ internal sealed class MapSlots(
     {
         if (measured == 0 || !SendsAhead || stuck.Contains(member.Node))
             return 0;
+        // A new member's slots are unknown until its first report, and with them the jobs that begin at once.
+        if (member.Report is null || !rerunning.Contains(member.Node))
+            return 0;
         int cores = AtOnce(member);
         double aMs = cores / Math.Max(meanMs, 0.001);
         int ahead = (int)Math.Min(AheadMax, AheadMs * aMs) + (OneAheadMs * aMs >= 1 ? 1 : 0);
-        double windowMs = JobBatches.Window.TotalMilliseconds;
+        double windowMs = BatchPace.Window.TotalMilliseconds;
         if (meanMs < windowMs / 2 && batching.Contains(member.Node))
         {
-            // One batch runs while the results of another travel. Half of the member's share stays here.
+            // Jobs keep running while results and new jobs travel. Half of the member's share stays here.
             double batches = Math.Min(2 * windowMs * aMs, Unfinished / 2.0 * cores / allCores - cores);
             ahead = Math.Max(ahead, (int)Math.Min(AheadMax, batches));
         }
@@ -227,6 +241,7 @@ internal sealed class MapSlots(
             return;
         (read, readAt, members) = (true, now, balancer.Read());
         allCores = members.Sum(AtOnce);
+        rerunning = [.. members.Select(static m => m.Node).Where(RerunsJobsOf)];
         if (TakesBatches is not null)
             batching = [.. members.Select(static m => m.Node).Where(TakesBatches)];
     }

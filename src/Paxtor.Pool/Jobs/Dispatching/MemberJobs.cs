@@ -51,6 +51,26 @@ internal sealed class MemberJobs(string node, long incarnation)
     }
 
     /// <summary>
+    /// Marks the jobs that wait behind others of their <see cref="MapLine"/>. Call it when the member is lost, before
+    /// any job fails and so leaves its line.
+    /// </summary>
+    public void MarkWaiting()
+    {
+        Dictionary<object, int> before = [];
+        lock (jobs)
+        {
+            foreach (PendingJob job in jobs.Values.OrderBy(static j => j.Number))
+            {
+                if (job.Line is not { } line)
+                    continue;
+                int taken = before.GetValueOrDefault(line.Map);
+                job.IsBehindOthers |= taken >= line.AtOnce;
+                before[line.Map] = taken + (job.IsAlone ? line.AtOnce : 1);
+            }
+        }
+    }
+
+    /// <summary>
     /// Takes no more jobs, because the member is lost or has stopped. Returns the jobs whose start the member has
     /// confirmed, for <see cref="Fail"/>. The others fail by the call that starts them, because that call knows whether
     /// the member certainly did nothing. Until then they stay known. The call may have been sent again over a new
@@ -80,7 +100,7 @@ internal sealed class MemberJobs(string node, long incarnation)
                 {
                     Number = job.Number,
                     WasAlone = job.HasBegunAlone,
-                    WasWaiting = job.IsAlone && !job.HasBegunAlone,
+                    WasWaiting = job.IsAlone ? !job.HasBegunAlone : job.IsBehindOthers,
                     LastLines = end?.LastLines ?? [],
                 }
             );
@@ -104,6 +124,12 @@ internal sealed class PendingJob(long number, CapturedJob job, bool isAlone = fa
 
     /// <summary>Whether the member has reported that it begins, and that no other job runs there.</summary>
     public bool HasBegunAlone { get; set; }
+
+    /// <inheritdoc cref="JobPlacement.Line"/>
+    public MapLine? Line { get; init; }
+
+    /// <summary>Whether earlier jobs of its map took all slots when its member was lost.</summary>
+    public bool IsBehindOthers { get; set; }
 
     /// <summary>Its process, once it is known.</summary>
     public Pid? Pid { get; set; }

@@ -68,6 +68,7 @@ internal sealed class JobRun(
                     : ExceptionCodec.Write(error!, fault, runner.PayloadSerializer),
             Reason = kind == JobOutcomeKind.ExitRequested ? JobRunner.ReasonOf(process) : null,
             LackedCulture = request.Culture?.IsImitated == true,
+            FreedSlots = request.Ticket!.HasPaused,
             Ran = begun == 0 ? default : process.Time.GetElapsedTime(begun),
         };
     }

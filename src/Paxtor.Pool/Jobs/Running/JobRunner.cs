@@ -24,7 +24,7 @@ internal sealed partial class JobRunner : IAsyncDisposable
     private readonly WorkerServices services;
     private readonly ILogger log;
     private readonly JobEndings endings;
-    private readonly JobBatches batches;
+    private readonly BatchPace pace;
     private bool hasWarnedOfPin;
 
     /// <param name="pool">The pool, as this member sees it.</param>
@@ -46,7 +46,7 @@ internal sealed partial class JobRunner : IAsyncDisposable
         );
         Queue = pool.Loads.Queue;
         endings = new JobEndings(localMember, GiveUpAsync, log);
-        batches = new JobBatches(localMember.Time, ReportAsync);
+        pace = new BatchPace(localMember.Time);
         Slots = new JobSlots(resources, Queue, Begin);
         Scheduler = new JobScheduler(resources.Slots) { Poll = Check };
     }
@@ -128,7 +128,7 @@ internal sealed partial class JobRunner : IAsyncDisposable
     private void Check()
     {
         endings.Check();
-        if (!batches.Check(Slots.WaitingBatched))
+        if (!pace.IsTooSlow(Slots.WaitingBatched))
             return;
         while (GiveBack(onlyBatched: true))
         {
@@ -202,11 +202,12 @@ internal sealed partial class JobRunner : IAsyncDisposable
     {
         // A job that was started with a link runs already, and has to wait for its turn.
         JobTicket ticket = request.Ticket ??= await EnterAsync(request, process).ConfigureAwait(false);
+        bool leavesLater = false;
         try
         {
             // If the caller is this node, it does not outlive the job.
-            bool isAlone =
-                request.IsAlone && !string.Equals(request.Origin, localMember.Node.Name, StringComparison.Ordinal);
+            bool isRemote = !string.Equals(request.Origin, localMember.Node.Name, StringComparison.Ordinal);
+            bool isAlone = request.IsAlone && isRemote;
             if (isAlone)
                 await ResultsOf(request.Origin).Target.BeginsAloneAsync(request.Number).ConfigureAwait(false);
             JobOutput output = outputs.To(request.OutputNode, request.OutputNumber);
@@ -230,18 +231,24 @@ internal sealed partial class JobRunner : IAsyncDisposable
                     $"The job {process.Self} threw {fault.Type}: {fault.Message}{Environment.NewLine}{fault.StackTrace}{Environment.NewLine}"
                 );
             await output.FlushAsync().ConfigureAwait(false);
-            // The next job begins while the result travels. But a job that is alone would be blamed if the next one
-            // ended the worker before the result is there.
-            if (!isAlone)
-                Slots.Leave(ticket);
             if (request.Number != 0)
             {
+                // The job keeps its slots until its result has left this process, which the next job may kill.
+                Slots.Finish(ticket);
+                pace.Finished();
                 outcome.Load = Queue.Report();
                 awaited.TryRemove((request.Origin, request.Number), out _);
-                await batches.ReportAsync(request, outcome, Slots.WaitingBatched).ConfigureAwait(false);
-                // The reply shows that the result, which was sent before, is there.
+                await ReportAsync(request.Origin, outcome).ConfigureAwait(false);
                 if (isAlone)
+                {
+                    // It has no attempt left, so it awaits a reply, which shows that the result is there.
                     await ResultsOf(request.Origin).Target.BeginsAloneAsync(request.Number).ConfigureAwait(false);
+                }
+                else if (isRemote)
+                {
+                    LeaveAfterWrite(ticket);
+                    leavesLater = true;
+                }
             }
 
             if (outcome.Fault is not null)
@@ -256,10 +263,14 @@ internal sealed partial class JobRunner : IAsyncDisposable
         }
         finally
         {
-            Slots.Leave(ticket);
+            if (!leavesLater)
+                Slots.Leave(ticket);
             endings.Remove(request.Ending!);
         }
     }
+
+    private void LeaveAfterWrite(JobTicket ticket) =>
+        Runtime.Remoting.AfterWrite(ticket.Request.Origin, () => Slots.Leave(ticket));
 
     /// <summary>
     /// Reports a job that does not end. On a worker, the jobs that wait get its slots: they are the last ones there.

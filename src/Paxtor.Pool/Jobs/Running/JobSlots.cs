@@ -122,6 +122,21 @@ internal sealed class JobSlots(WorkerResources resources, RunQueueStatistics que
         return true;
     }
 
+    /// <summary>
+    /// Takes a job whose method has ended out of the load. It keeps what it holds until <see cref="Leave"/>.
+    /// </summary>
+    public void Finish(JobTicket ticket)
+    {
+        lock (gate)
+        {
+            if (ticket.State != JobTicketState.Running)
+                return;
+            Uncount(ticket);
+            queue.JobEnded();
+            ticket.State = JobTicketState.Finished;
+        }
+    }
+
     /// <summary>Frees what an ended job held. Repeated calls have no effect.</summary>
     public void Leave(JobTicket ticket)
     {
@@ -133,6 +148,8 @@ internal sealed class JobSlots(WorkerResources resources, RunQueueStatistics que
                 Free(ticket);
             else if (ticket.State == JobTicketState.Paused)
                 pausedMemory -= ticket.MemoryBytes;
+            else if (ticket.State == JobTicketState.Finished)
+                freeSlots += ticket.Slots;
             freeMemory += ticket.MemoryBytes;
             End(ticket);
         }
@@ -149,6 +166,7 @@ internal sealed class JobSlots(WorkerResources resources, RunQueueStatistics que
                 return;
             Free(ticket);
             ticket.State = JobTicketState.Paused;
+            ticket.HasPaused = true;
             pausedMemory += ticket.MemoryBytes;
         }
 
@@ -242,6 +260,11 @@ internal sealed class JobSlots(WorkerResources resources, RunQueueStatistics que
     private void Free(JobTicket ticket)
     {
         freeSlots += ticket.Slots;
+        Uncount(ticket);
+    }
+
+    private void Uncount(JobTicket ticket)
+    {
         queue.Ran(ticket.Counted);
         foreach (int counted in ticket.CountedToo)
             queue.Ran(counted);
@@ -249,8 +272,9 @@ internal sealed class JobSlots(WorkerResources resources, RunQueueStatistics que
 
     private void End(JobTicket ticket)
     {
+        if (ticket.State != JobTicketState.Finished)
+            queue.JobEnded();
         ticket.State = JobTicketState.Ended;
-        queue.JobEnded();
     }
 }
 
@@ -277,6 +301,9 @@ internal sealed class JobTicket(JobRequest request, ProcessCell? process)
     /// <summary>How many waits for other jobs are not over.</summary>
     public int Pauses { get; set; }
 
+    /// <summary>Whether the job has ever freed its slots to wait.</summary>
+    public bool HasPaused { get; set; }
+
     /// <summary>The slot of the load's count, while the job runs.</summary>
     public int Counted { get; set; }
 
@@ -292,5 +319,8 @@ internal enum JobTicketState
 
     /// <summary>It waits for other jobs, and holds no slots.</summary>
     Paused,
+
+    /// <summary>Its method has ended, and it holds its slots while its result is sent.</summary>
+    Finished,
     Ended,
 }

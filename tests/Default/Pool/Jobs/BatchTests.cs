@@ -4,18 +4,14 @@ using Paxtor.Pool.Load;
 
 namespace Paxtor.Pool.Tests.Jobs;
 
-/// <summary>Short jobs of a map travel together, and still do not wait for a long one.</summary>
+/// <summary>Short jobs of a map are sent ahead, and still do not wait for a long one.</summary>
 public sealed class BatchTests
 {
+    private static readonly LoadReport OneSlot = new(1, 1, 0, 0, 1, 0, 0, 0, 0);
     private readonly VirtualClock time = new();
-    private readonly List<long> sent = [];
-    private readonly JobBatches batches;
+    private readonly BatchPace pace;
 
-    public BatchTests() => batches = new(time, (_, outcome) =>
-        {
-            sent.Add(outcome.Number);
-            return Task.CompletedTask;
-        });
+    public BatchTests() => pace = new(time);
 
     [Fact]
     public async Task Map_WithEndlessJobsAmongShortOnes_ReturnsAllOthersFirst()
@@ -37,31 +33,16 @@ public sealed class BatchTests
         Assert.Equal(1000, seen.Count);
     }
 
-    [Theory]
-    [InlineData(true, false, 0)]
-    [InlineData(true, true, 9)]
-    [InlineData(false, false, 9)]
-    public async Task Results_AreSentInOrder_WhenWorkRunsOutOrOneMustNotWait(bool isBatched, bool threw, int waiting)
-    {
-        Task held = Task.WhenAll(ReportAsync(1, waiting: 9), ReportAsync(2, waiting: 9));
-        Assert.Empty(sent);
-
-        await ReportAsync(3, waiting, isBatched, threw);
-
-        Assert.Equal([1, 2, 3], sent);
-        await held.WaitAsync(Wait.Limit);
-    }
-
     [Fact]
-    public void BehindALongJob_ResultsAreSent_AndJobsGoBack()
+    public void BehindALongJob_JobsGoBack()
     {
-        _ = ReportAsync(1, waiting: 9);
+        pace.Finished();
         PassHalfAWindow();
-        Assert.Equal((false, 0), (batches.Check(waiting: 9), sent.Count));
+        Assert.False(pace.IsTooSlow(waiting: 9));
 
         PassHalfAWindow();
 
-        Assert.Equal((true, 1), (batches.Check(waiting: 9), sent.Count));
+        Assert.True(pace.IsTooSlow(waiting: 9));
     }
 
     [Theory]
@@ -71,12 +52,12 @@ public sealed class BatchTests
     {
         for (int number = 1; number <= 2; number++)
         {
-            Assert.False(batches.Check(waiting));
-            _ = ReportAsync(number, waiting);
+            Assert.False(pace.IsTooSlow(waiting));
+            pace.Finished();
             PassHalfAWindow();
         }
 
-        Assert.Equal(goBack, batches.Check(waiting));
+        Assert.Equal(goBack, pace.IsTooSlow(waiting));
     }
 
     [Theory]
@@ -89,6 +70,7 @@ public sealed class BatchTests
     {
         LoadBalancer balancer = new(time, new Random(1));
         balancer.SetMembers([member]);
+        balancer.Report(member, OneSlot);
         MapSlots slots = new(balancer, time, null) { TakesBatches = static m => m == "worker", Unfinished = left };
         for (int i = 0; i < 20; i++)
             slots.Return(slots.Take()!.Node, TimeSpan.FromMilliseconds(milliseconds));
@@ -102,6 +84,25 @@ public sealed class BatchTests
         slots.Return(member, null);
         slots.GaveBack(member);
         Assert.Equal(ahead == 0, slots.HasFree());
+    }
+
+    [Theory]
+    [InlineData(true, true, true)]
+    [InlineData(false, true, false)]
+    [InlineData(true, false, false)]
+    public void Job_IsSentAhead_OnlyIfItMayRunAgain_AndTheSlotsAreKnown(bool reruns, bool hasReported, bool isSent)
+    {
+        LoadBalancer balancer = new(time, new Random(1));
+        balancer.SetMembers(["w"]);
+        if (hasReported)
+            balancer.Report("w", OneSlot);
+        MapSlots slots = new(balancer, time, null) { RerunsJobsOf = _ => reruns };
+        for (int i = 0; i < 20; i++)
+            slots.Return(slots.Take()!.Node, TimeSpan.FromMilliseconds(1));
+
+        Assert.NotNull(slots.Take());
+
+        Assert.Equal(isSent, slots.HasFree());
     }
 
     [Fact]
@@ -142,21 +143,7 @@ public sealed class BatchTests
 
     private void PassHalfAWindow()
     {
-        time.After(JobBatches.Window.TotalSeconds / 2, static () => { });
+        time.After(BatchPace.Window.TotalSeconds / 2, static () => { });
         time.Step();
-    }
-
-    private Task ReportAsync(long number, int waiting, bool isBatched = true, bool threw = false)
-    {
-        JobRequest request = new()
-        {
-            Origin = "m",
-            OutputNode = "m",
-            Call = default,
-            Number = number,
-            IsBatched = isBatched,
-        };
-        JobOutcomeKind kind = threw ? JobOutcomeKind.Threw : JobOutcomeKind.Returned;
-        return batches.ReportAsync(request, new JobOutcome(request, kind, default), waiting);
     }
 }

@@ -40,10 +40,11 @@ internal sealed class JobNetwork : IAsyncDisposable
         PoolLimits? limits = null,
         Func<string, CodeSource>? code = null,
         bool sharesFiles = true,
-        int[]? slots = null
+        int[]? slots = null,
+        Action<ProcessOptions>? declare = null
     )
     {
-        JobNetwork made = new(await LocalNetwork.StartAsync(JobPool.Declare, limits));
+        JobNetwork made = new(await LocalNetwork.StartAsync(JobPool.Declare + declare, limits));
         made.code = code ?? (static name => new LocalCode(name));
         made.sharesFiles = sharesFiles;
         made.slots = slots ?? [];

@@ -66,6 +66,32 @@ public sealed class LostMemberTests
     }
 
     [Fact]
+    public void Jobs_WaitedIfEarlierOnesOfTheirMapTookAllSlots()
+    {
+        MapLine one = new(new object(), AtOnce: 2);
+        MapLine other = new(new object(), AtOnce: 2);
+        PendingJob[] jobs =
+        [
+            new(1, null!) { Line = one },
+            new(2, null!, isAlone: true) { Line = other },
+            new(3, null!),
+            new(4, null!) { Line = one },
+            new(5, null!) { Line = other },
+            new(6, null!) { Line = one },
+            new(7, null!),
+        ];
+        MemberJobs memberJobs = new("a", 1);
+        Assert.All(Enumerable.Reverse(jobs), job => Assert.True(memberJobs.TryAdd(job)));
+
+        memberJobs.MarkWaiting();
+        // Each interrupted start marks again, after others have failed.
+        memberJobs.Take(1);
+        memberJobs.MarkWaiting();
+
+        Assert.Equal([5, 6], jobs.Where(static j => j.IsBehindOthers).Select(static j => j.Number));
+    }
+
+    [Fact]
     public void Job_WhoseStartIsNotAnsweredWhenItsMemberIsLost_IsStillKnown()
     {
         MemberJobs memberJobs = new("a", 1);
