@@ -237,7 +237,7 @@ public partial interface IPool
     /// <see cref="MapOptions.MaxConcurrency"/>.</para>
     /// <para>Each result is sent before the next job gets its slot. A crash costs an attempt only for as many of the
     /// map's jobs as fit into the worker's slots. Nothing is sent ahead if lost jobs are not rerun, to attached nodes,
-    /// or once a job has waited for nested jobs.</para>
+    /// or once a job has completed that waited for nested jobs.</para>
     /// <para>An argument that does not depend on the input is serialized once, when the map starts. A large one is sent
     /// once per worker, which caches such values in up to an eighth of its memory and evicts the least recently used.
     /// The worker's jobs share one copy of it if the parameter's type is read-only. Otherwise each job deserializes its

@@ -55,7 +55,7 @@ public record JobOptions
     /// </summary>
     /// <remarks>
     /// If the job has lost a worker, its last attempt runs alone on a worker, so that another job's crash cannot fail
-    /// it.
+    /// it. A job that a map has sent ahead can run once without being counted, as on a worker that is cut off.
     /// </remarks>
     public int MaxAttempts { get; init; } = 3;
 

@@ -18,13 +18,33 @@ internal sealed class ResultSender(IJobResults target) : IDisposable
     /// </summary>
     private const int ResultsMax = 4;
     private const int PiecesMax = 32;
+
+    /// <summary>
+    /// After so many bytes of results, a job awaits a reply. On a slow link, results would otherwise pile up in the
+    /// socket, where a crash loses them, and their jobs would run again.
+    /// </summary>
+    private const int UnconfirmedBytesMax = 16 * 1024;
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
     private readonly SemaphoreSlim room = new(ResultsMax);
+    private int unconfirmedBytes;
 
     /// <summary>Receives the ends on that node.</summary>
     public IJobResults Target => target;
 
     public async Task SendAsync(JobOutcome outcome)
+    {
+        await SendEndAsync(outcome).ConfigureAwait(false);
+        // A result that was sent in pieces, each with a reply, is empty by now.
+        if (Interlocked.Add(ref unconfirmedBytes, outcome.Result.Length) < UnconfirmedBytesMax)
+            return;
+        Volatile.Write(ref unconfirmedBytes, 0);
+        await target.BeginsAloneAsync(IJobResults.NoJob).ConfigureAwait(false);
+    }
+
+    public void Dispose() => room.Dispose();
+
+    private async Task SendEndAsync(JobOutcome outcome)
     {
         while (true)
         {
@@ -44,8 +64,6 @@ internal sealed class ResultSender(IJobResults target) : IDisposable
             }
         }
     }
-
-    public void Dispose() => room.Dispose();
 
     private async Task<bool> SendResultAsync(JobOutcome outcome)
     {

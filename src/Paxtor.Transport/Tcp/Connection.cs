@@ -137,14 +137,14 @@ internal sealed class Connection
             return false;
         }
 
-        if (IsClosed || draining)
+        if (IsClosed || draining || hasSendFailed)
             return false;
         return Queued(outgoing.TryAddFrame(head, body));
     }
 
     /// <summary>Queues frames that already have their lengths, all or none.</summary>
     public bool TrySendFrames(ReadOnlySpan<byte> framed, int count) =>
-        !IsClosed && !draining && Queued(outgoing.TryAddFrames(framed, count));
+        !IsClosed && !draining && !hasSendFailed && Queued(outgoing.TryAddFrames(framed, count));
 
     /// <summary>Queues the last frames of the handshake, before all others.</summary>
     public void SendPreface(byte[] frames)
@@ -241,6 +241,13 @@ internal sealed class Connection
         if (++ticksSilent > (probing ? ticksToProbeDeath : ticksToDeath))
         {
             table.ConnectionLost(this, "the peer was unresponsive for too long", isFault: true);
+            return;
+        }
+
+        // The receives have had a whole tick to fail too. Without sends, the connection is of no use.
+        if (hasSendFailed && ticksQuiet > 0)
+        {
+            table.ConnectionLost(this, sender.Error ?? "socket error", isFault: false);
             return;
         }
 
@@ -388,6 +395,7 @@ internal sealed class Connection
     /// <summary>Handles the outcome of a send. Returns true if there is more to send.</summary>
     private bool OnSent()
     {
+        ticksQuiet = 0;
         if (sender.Sent <= 0)
         {
             // The last frames of a peer that has crashed may still be unread.
@@ -397,7 +405,6 @@ internal sealed class Connection
             return false;
         }
 
-        ticksQuiet = 0;
         bool allSent = outgoing.Advance(sender.Sent);
         if (refused && outgoing.HasRoom)
         {

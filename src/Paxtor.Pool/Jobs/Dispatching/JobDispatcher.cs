@@ -432,7 +432,7 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
             // The news of the loss overtakes results that are still in the mailbox. This call does not.
             await localMember
                 .GetNamed<IJobResults>(IJobResults.Name, Node, NoTimeout)
-                .BeginsAloneAsync(0)
+                .BeginsAloneAsync(IJobResults.NoJob)
                 .ConfigureAwait(false);
         }
         catch (Exception e) when (e is PaxtorException or ObjectDisposedException)

@@ -186,7 +186,9 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
             waitsForReader = !results.HasRoom(slots.Running);
             if (waitsForReader || ending.IsCancellationRequested || failure is not null)
                 return pumping = false;
-            slots.SendsAhead = !freesSlots && results.HasRoomAhead(slots.Running, Volatile.Read(ref runningBytes));
+            // A job that runs again gets a free slot. If it has killed its worker unblamed, it cannot do so twice.
+            slots.SendsAhead =
+                !freesSlots && again.Count == 0 && results.HasRoomAhead(slots.Running, Volatile.Read(ref runningBytes));
             slots.Unfinished = total - ended ?? 0;
             placement = Take(out item);
             if (placement is null && !BeginReading())

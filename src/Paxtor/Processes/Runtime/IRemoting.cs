@@ -27,8 +27,8 @@ internal interface IRemoting
     ProcessEndpoint CreateEndpoint(string node, string name, CallOptions options);
 
     /// <summary>
-    /// Runs an action when the messages sent to a node so far are written to its socket, so that a crash of this
-    /// process does not lose them. It does not wait for a connection, or for room in a full socket.
+    /// Runs an action when the messages sent to a node so far are written to its socket, so that they no longer
+    /// wait in this process. It does not wait for a connection, for room in a full socket, or for their arrival.
     /// </summary>
     /// <param name="node">The node.</param>
     /// <param name="action">Runs on the loop. It must be short, and must not throw.</param>

@@ -16,6 +16,7 @@ public sealed class RepeatedJobTests : IDisposable
     [InlineData(true, 2, 0)]
     [InlineData(true, 1, 0)]
     [InlineData(false, 3, 0)]
+    [InlineData(true, 2, 200_000)]
     [InlineData(true, 2, 300_000)]
     public async Task OnOneSlot_AllOtherJobsRunOnce(bool runAgain, int maxAttempts, int resultBytes)
     {

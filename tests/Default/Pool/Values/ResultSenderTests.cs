@@ -16,11 +16,29 @@ public sealed class ResultSenderTests
         Assert.True(target.HasEnded);
     }
 
+    [Fact]
+    public async Task SmallResults_AwaitAReply_BeforeTheyPileUp()
+    {
+        TaskCompletionSource reply = new();
+        using ResultSender sender = new(new FullOnce { Reply = reply.Task });
+
+        Task[] sent =
+        [
+            .. Enumerable.Range(1, 4).Select(n => sender.SendAsync(new() { Number = n, Result = new byte[6_000] })),
+        ];
+
+        Assert.Equal([true, true, false, true], sent.Select(static s => s.IsCompleted));
+        reply.SetResult();
+        await Task.WhenAll(sent).WaitAsync(Wait.Limit);
+    }
+
     private sealed class FullOnce : IJobResults
     {
         private bool wasFull;
 
         public List<int> Offsets { get; } = [];
+
+        public Task Reply { get; init; } = Task.CompletedTask;
 
         public bool HasEnded { get; private set; }
 
@@ -30,7 +48,7 @@ public sealed class ResultSenderTests
             return default;
         }
 
-        public ValueTask BeginsAloneAsync(long number) => default;
+        public ValueTask BeginsAloneAsync(long number) => new(Reply);
 
         public ValueTask<bool> AddPieceAsync(long number, int length, int offset, ReadOnlyMemory<byte> piece)
         {
