@@ -5,6 +5,7 @@ using System.Runtime.Loader;
 using System.Security.Cryptography;
 using Paxtor.Pool.Members;
 using Paxtor.Pool.Workers;
+using Paxtor.Transport;
 
 namespace Paxtor.Pool.Code;
 
@@ -38,16 +39,30 @@ internal sealed class ApplicationFiles(CodeManifest manifest, IReadOnlyList<(Cod
     {
         IMasterCode source = SourceOf(node);
         CodeManifest all = await source.GetManifestAsync().ConfigureAwait(false);
-        return new(all, await cache.BringAsync(all.Hash, choose(all), source.ReadAsync, default).ConfigureAwait(false));
+        string host = NodeName.HostOf(node.Name);
+        // On the master's own host, compression would only take time.
+        Task<IReadOnlyList<(CodeFile, string)>> bringing =
+            all.CanPack && host != NodeName.HostOf(node.Master)
+                ? cache.BringTogetherAsync(all.Hash, choose(all), ReadPacked, default)
+                : cache.BringAsync(all.Hash, choose(all), source.ReadAsync, default);
+        return new(all, await bringing.ConfigureAwait(false));
+
+        IAsyncEnumerable<ReadOnlyMemory<byte>> ReadPacked(string[] hashes, CancellationToken token) =>
+            PackedCode.UnpackAsync(source.PackAsync(host, hashes, token), token);
     }
 
+    /// <summary>Returns the master's side. For a stream, the timeout limits the time between two items.</summary>
     public static IMasterCode SourceOf(PoolNode node) =>
         node.GetNamed<IMasterCode>(IMasterCode.Name, node.Master, TimeSpan.FromMinutes(2));
 
     /// <exception cref="PoolException">There is no such file.</exception>
-    public string PathOf(string hash) =>
-        files.LastOrDefault(f => f.File.Hash == hash).Path
-        ?? throw new PoolException("The master's application has no file with this content hash.");
+    public string PathOf(string hash) => Find(hash).Path;
+
+    /// <exception cref="PoolException">There is no such file.</exception>
+    public (CodeFile File, string Path) Find(string hash) =>
+        files.LastOrDefault(f => f.File.Hash == hash) is { Path: not null } found
+            ? found
+            : throw new PoolException("The master's application has no file with this content hash.");
 
     /// <summary>
     /// The operating system and processor of this process, as a runtime identifier. Native files are chosen by it.
@@ -107,6 +122,7 @@ internal sealed class ApplicationFiles(CodeManifest manifest, IReadOnlyList<(Cod
             Entry = Assembly.GetEntryAssembly()?.GetName().Name ?? "",
             IsPortable = listed.IsPortable,
             NeedsProcessor = NeedsProcessor(Assembly.GetEntryAssembly()),
+            CanPack = true,
             Files = [.. found.Select(static f => f.File)],
         };
         return new ApplicationFiles(manifest, found);

@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using Paxtor.Foundation.Files;
+using Paxtor.Pool.Members;
+using Paxtor.Transport;
 
 namespace Paxtor.Pool.Code;
 
@@ -10,7 +12,15 @@ namespace Paxtor.Pool.Code;
 /// </summary>
 internal sealed class CodeCache
 {
+    private const string Part = ".part";
+    private const int LongestPauseMilliseconds = 200;
     private static readonly TimeSpan KeepFor = TimeSpan.FromDays(30);
+
+    /// <summary>A partial file that has not grown for so long was left by a worker that was killed.</summary>
+    private static readonly TimeSpan KeepPartsFor = TimeSpan.FromHours(1);
+
+    private readonly string directory;
+    private readonly string host;
     private readonly string files;
     private readonly string apps;
     private readonly CodeCacheLock cacheLock;
@@ -18,15 +28,24 @@ internal sealed class CodeCache
 
     /// <param name="directory">The directory. It is created for this user alone if it does not exist.</param>
     /// <param name="time">The clock.</param>
-    public CodeCache(string directory, TimeProvider time)
+    /// <param name="host">The name of this host, for messages.</param>
+    /// <exception cref="JobCodeException">The directory cannot be created.</exception>
+    public CodeCache(string directory, TimeProvider time, string host = "this host")
     {
-        this.time = time;
+        (this.directory, this.time, this.host) = (directory, time, host);
         files = Path.Combine(directory, "files");
         apps = Path.Combine(directory, "apps");
-        OwnerOnly.CreateDirectory(directory);
-        OwnerOnly.CreateDirectory(files);
-        OwnerOnly.CreateDirectory(apps);
         cacheLock = new CodeCacheLock(Path.Combine(directory, "lock"));
+        try
+        {
+            OwnerOnly.CreateDirectory(directory);
+            OwnerOnly.CreateDirectory(files);
+            OwnerOnly.CreateDirectory(apps);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw Unusable(e);
+        }
     }
 
     /// <summary>The cache directory of this user.</summary>
@@ -39,55 +58,153 @@ internal sealed class CodeCache
             "code"
         );
 
-    /// <summary>Fetches the files that are missing, and returns the path of each file.</summary>
-    /// <param name="app">The hash of the application.</param>
-    /// <param name="wanted">The files.</param>
-    /// <param name="fetch">Reads the content of a file, by its hash.</param>
-    /// <param name="cancellationToken">Cancels the call.</param>
-    /// <exception cref="JobCodeException">The content of a file does not have the requested hash.</exception>
-    public async Task<IReadOnlyList<(CodeFile File, string Path)>> BringAsync(
+    /// <summary>Opens the cache of this user for a member.</summary>
+    /// <exception cref="JobCodeException">The cache cannot be created.</exception>
+    public static CodeCache Of(PoolNode node) => new(DefaultDirectory, TimeProvider.System, NodeName.HostOf(node.Name));
+
+    /// <summary>Fetches the files that are missing, each with a request of its own.</summary>
+    public Task<IReadOnlyList<(CodeFile File, string Path)>> BringAsync(
         string app,
         IReadOnlyList<CodeFile> wanted,
         Func<string, CancellationToken, IAsyncEnumerable<ReadOnlyMemory<byte>>> fetch,
         CancellationToken cancellationToken
     )
     {
-        await UseAsync(app, wanted, cancellationToken).ConfigureAwait(false);
-        // Windows replaces no file that another worker reads or has loaded, so there they take turns.
-        using FileStream? turn = OperatingSystem.IsWindows()
-            ? await new CodeCacheLock(Path.Combine(apps, app, ".lock"))
-                .TakeAsync(cancellationToken)
-                .ConfigureAwait(false)
-            : null;
-        List<(CodeFile, string)> found = [];
-        foreach (CodeFile file in wanted)
-        {
-            string kept = Path.Combine(files, file.Hash);
-            if (!await IsWholeAsync(kept, file, cancellationToken).ConfigureAwait(false))
-                await FetchAsync(kept, file, fetch, cancellationToken).ConfigureAwait(false);
-            found.Add((file, Link(app, file, kept)));
-        }
+        return BringTogetherAsync(app, wanted, FetchAll, cancellationToken);
 
-        DeleteOld();
-        return found;
+        IAsyncEnumerable<ReadOnlyMemory<byte>> FetchAll(string[] hashes, CancellationToken token) =>
+            hashes.ToAsyncEnumerable().SelectMany(hash => fetch(hash, token));
     }
+
+    /// <summary>
+    /// Fetches the files that are missing, or waits for another worker that does. Returns the path of each file.
+    /// </summary>
+    /// <param name="app">The hash of the application.</param>
+    /// <param name="wanted">The files.</param>
+    /// <param name="fetch">Reads the contents of the files with these hashes, one after another.</param>
+    /// <param name="cancellationToken">Cancels the call.</param>
+    /// <exception cref="JobCodeException">
+    /// The content of a file does not have the requested hash, or the cache cannot be written.
+    /// </exception>
+    public async Task<IReadOnlyList<(CodeFile File, string Path)>> BringTogetherAsync(
+        string app,
+        IReadOnlyList<CodeFile> wanted,
+        Func<string[], CancellationToken, IAsyncEnumerable<ReadOnlyMemory<byte>>> fetch,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            bool isWritable = await TryUseAsync(app, wanted, cancellationToken).ConfigureAwait(false);
+            await FillAsync(app, [.. wanted.DistinctBy(static f => f.Hash)], fetch, cancellationToken)
+                .ConfigureAwait(false);
+            // Windows replaces no file that another worker reads or has loaded, so there they take turns.
+            using FileStream? linking =
+                OperatingSystem.IsWindows() && isWritable
+                    ? await new CodeCacheLock(Path.Combine(apps, app, ".lock"))
+                        .TakeAsync(cancellationToken)
+                        .ConfigureAwait(false)
+                    : null;
+            List<(CodeFile, string)> found = [.. wanted.Select(file => (file, Link(app, file, PathOf(file))))];
+            if (isWritable)
+                DeleteOld();
+            return found;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw Unusable(e);
+        }
+    }
+
+    private JobCodeException Unusable(Exception cause) =>
+        new(
+            $"The code cache {directory} on {host} cannot be used: {cause.Message.TrimEnd('.')}. Free some space or "
+                + "make it writable, or set XDG_CACHE_HOME on that host to another directory.",
+            cause
+        );
+
+    private string PathOf(CodeFile file) => Path.Combine(files, file.Hash);
 
     /// <summary>
     /// Marks the application and its files as used, before any file is read. So another worker of this host that
     /// deletes old files keeps them. Files that it has deleted already are fetched again.
     /// </summary>
-    private async Task UseAsync(string app, IReadOnlyList<CodeFile> wanted, CancellationToken cancellationToken)
+    /// <returns>False if the cache is read-only, but may have all files.</returns>
+    private async Task<bool> TryUseAsync(
+        string app,
+        IReadOnlyList<CodeFile> wanted,
+        CancellationToken cancellationToken
+    )
     {
         using FileStream held = await cacheLock.ShareAsync(cancellationToken).ConfigureAwait(false);
         DateTime now = time.GetUtcNow().UtcDateTime;
         OwnerOnly.CreateDirectory(Path.Combine(apps, app));
-        Directory.SetLastWriteTimeUtc(Path.Combine(apps, app), now);
+        try
+        {
+            Directory.SetLastWriteTimeUtc(Path.Combine(apps, app), now);
+            foreach (string kept in wanted.Select(PathOf).Where(File.Exists))
+                File.SetLastWriteTimeUtc(kept, now);
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // If a file is missing, the attempt to write it reports the cause.
+            return false;
+        }
+    }
+
+    private async Task FillAsync(
+        string app,
+        CodeFile[] missing,
+        Func<string[], CancellationToken, IAsyncEnumerable<ReadOnlyMemory<byte>>> fetch,
+        CancellationToken cancellationToken
+    )
+    {
+        FetchTurns turns = new(Path.Combine(apps, app), time);
+        for (int looks = 1; ; looks++)
+        {
+            missing = await MissingAsync(missing, cancellationToken).ConfigureAwait(false);
+            if (missing.Length == 0)
+                return;
+            using FetchTurns.Turn? turn = turns.TryTake();
+            if (turn is null)
+            {
+                // Often at first, because a local pool has its files within milliseconds.
+                TimeSpan pause = TimeSpan.FromMilliseconds(Math.Min(looks, LongestPauseMilliseconds));
+                await Task.Delay(pause, TimeProvider.System, cancellationToken).ConfigureAwait(false);
+                continue;
+            }
+
+            // The previous holder may have added files since the last look.
+            missing = await MissingAsync(missing, cancellationToken).ConfigureAwait(false);
+            if (missing.Length == 0)
+                return;
+            IAsyncEnumerator<ReadOnlyMemory<byte>> chunks = fetch(
+                    [.. missing.Select(static f => f.Hash)],
+                    cancellationToken
+                )
+                .GetAsyncEnumerator(cancellationToken);
+            await using (chunks.ConfigureAwait(false))
+            {
+                ReadOnlyMemory<byte> rest = default;
+                foreach (CodeFile file in missing)
+                    rest = await WriteAsync(file, rest, chunks, turn, cancellationToken).ConfigureAwait(false);
+            }
+
+            return;
+        }
+    }
+
+    private async Task<CodeFile[]> MissingAsync(CodeFile[] wanted, CancellationToken cancellationToken)
+    {
+        List<CodeFile> missing = [];
         foreach (CodeFile file in wanted)
         {
-            string kept = Path.Combine(files, file.Hash);
-            if (File.Exists(kept))
-                File.SetLastWriteTimeUtc(kept, now);
+            if (!await IsWholeAsync(PathOf(file), file, cancellationToken).ConfigureAwait(false))
+                missing.Add(file);
         }
+
+        return [.. missing];
     }
 
     // Reads the whole file each time, because it is code that will run.
@@ -96,41 +213,47 @@ internal sealed class CodeCache
         FileInfo info = new(path);
         if (!info.Exists || info.Length != file.Length)
             return false;
-        FileStream stream = File.OpenRead(path);
+        FileStream stream = new(path, FileMode.Open, FileAccess.Read, FileShare.Read | FileShare.Delete);
         await using (stream.ConfigureAwait(false))
             return Convert.ToHexStringLower(await SHA256.HashDataAsync(stream, cancellationToken).ConfigureAwait(false))
                 == file.Hash;
     }
 
-    private static async Task FetchAsync(
-        string path,
+    /// <summary>Writes a file from the rest of a chunk and the next chunks. Returns the rest of the last one.</summary>
+    private async Task<ReadOnlyMemory<byte>> WriteAsync(
         CodeFile file,
-        Func<string, CancellationToken, IAsyncEnumerable<ReadOnlyMemory<byte>>> fetch,
+        ReadOnlyMemory<byte> rest,
+        IAsyncEnumerator<ReadOnlyMemory<byte>> chunks,
+        FetchTurns.Turn turn,
         CancellationToken cancellationToken
     )
     {
-        // Workers of one host may fetch the same file at the same time.
-        string temporary =
-            $"{path}.{Environment.ProcessId}.{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(4))}.part";
+        string temporary = PartOf(PathOf(file));
         try
         {
             FileStream stream = OwnerOnly.OpenFile(temporary, FileMode.CreateNew, FileAccess.Write, FileShare.None);
             await using (stream.ConfigureAwait(false))
             {
                 using IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-                await foreach (ReadOnlyMemory<byte> chunk in fetch(file.Hash, cancellationToken).ConfigureAwait(false))
+                while (stream.Position < file.Length)
                 {
-                    if (stream.Position + chunk.Length > file.Length)
-                        throw Changed(file);
-                    hash.AppendData(chunk.Span);
-                    await stream.WriteAsync(chunk, cancellationToken).ConfigureAwait(false);
+                    if (rest.IsEmpty)
+                        rest = await chunks.MoveNextAsync().ConfigureAwait(false)
+                            ? chunks.Current
+                            : throw file.Changed();
+                    turn.Advance();
+                    int count = (int)Math.Min(rest.Length, file.Length - stream.Position);
+                    hash.AppendData(rest.Span[..count]);
+                    await stream.WriteAsync(rest[..count], cancellationToken).ConfigureAwait(false);
+                    rest = rest[count..];
                 }
 
                 if (Convert.ToHexStringLower(hash.GetHashAndReset()) != file.Hash)
-                    throw Changed(file);
+                    throw file.Changed();
             }
 
-            await FileReplacement.MoveAsync(temporary, path, cancellationToken).ConfigureAwait(false);
+            await FileReplacement.MoveAsync(temporary, PathOf(file), cancellationToken).ConfigureAwait(false);
+            return rest;
         }
         catch
         {
@@ -139,8 +262,9 @@ internal sealed class CodeCache
         }
     }
 
-    private static JobCodeException Changed(CodeFile file) =>
-        new($"The master's file {file.Path} has changed since the master started. Restart the pool.");
+    // Unique, because older workers, and those of other applications, may write the same file at the same time.
+    private static string PartOf(string path) =>
+        $"{path}.{Environment.ProcessId}.{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(4))}{Part}";
 
     private string Link(string app, CodeFile file, string kept)
     {
@@ -149,15 +273,22 @@ internal sealed class CodeCache
         FileInfo info = new(path);
         if (OperatingSystem.IsWindows() ? info.Exists && info.Length == file.Length : info.LinkTarget == kept)
             return path;
-        string temporary =
-            $"{path}.{Environment.ProcessId}.{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(4))}.part";
-        // Links need special rights on Windows.
-        if (OperatingSystem.IsWindows())
-            File.Copy(kept, temporary);
-        else
-            File.CreateSymbolicLink(temporary, kept);
-        File.Move(temporary, path, overwrite: true);
-        return path;
+        string temporary = PartOf(path);
+        try
+        {
+            // Links need special rights on Windows.
+            if (OperatingSystem.IsWindows())
+                File.Copy(kept, temporary);
+            else
+                File.CreateSymbolicLink(temporary, kept);
+            File.Move(temporary, path, overwrite: true);
+            return path;
+        }
+        catch
+        {
+            File.Delete(temporary);
+            throw;
+        }
     }
 
     private void DeleteOld()
@@ -166,14 +297,14 @@ internal sealed class CodeCache
         using FileStream? held = cacheLock.TryTake();
         if (held is null)
             return;
-        DateTime before = time.GetUtcNow().UtcDateTime - KeepFor;
+        DateTime now = time.GetUtcNow().UtcDateTime;
         foreach (
             FileSystemInfo old in new DirectoryInfo(files)
                 .EnumerateFiles()
                 .Concat<FileSystemInfo>(new DirectoryInfo(apps).EnumerateDirectories())
         )
         {
-            if (old.LastWriteTimeUtc >= before)
+            if (now - old.LastWriteTimeUtc <= (old.Extension == Part ? KeepPartsFor : KeepFor))
                 continue;
             try
             {
@@ -222,7 +353,7 @@ internal sealed class CodeCacheLock(string path)
             {
                 return OwnerOnly.OpenFile(path, FileMode.OpenOrCreate, FileAccess.Read, share);
             }
-            catch (IOException e) when (IsHeld(e) && attempt < attempts)
+            catch (IOException e) when (FileErrors.IsInUse(e) && attempt < attempts)
             {
                 await Task.Delay(Again, TimeProvider.System, cancellationToken).ConfigureAwait(false);
             }
@@ -233,19 +364,16 @@ internal sealed class CodeCacheLock(string path)
     public Task<FileStream> TakeAsync(CancellationToken cancellationToken) =>
         OpenAsync(FileShare.None, Attempts * 10, cancellationToken);
 
-    /// <summary>Takes the lock alone, to delete files. Null if another worker holds it.</summary>
+    /// <summary>Takes the lock alone. Null if another worker holds it.</summary>
     public FileStream? TryTake()
     {
         try
         {
             return OwnerOnly.OpenFile(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
         }
-        catch (IOException e) when (IsHeld(e))
+        catch (IOException e) when (FileErrors.IsInUse(e))
         {
             return null;
         }
     }
-
-    // Errors with another cause, such as a missing directory, have a derived type.
-    private static bool IsHeld(IOException error) => error.GetType() == typeof(IOException);
 }

@@ -16,6 +16,10 @@ internal sealed record CodeFile(CodeFileKind Kind, string Path, string Hash, lon
     /// <summary>The culture of a satellite, which is the name of its directory.</summary>
     public string Culture =>
         Kind == CodeFileKind.Satellite ? System.IO.Path.GetFileName(System.IO.Path.GetDirectoryName(Path)) ?? "" : "";
+
+    /// <summary>Returns the error for a content that differs from this description.</summary>
+    public JobCodeException Changed() =>
+        new($"The master's file {Path} has changed since the master started. Restart the pool.");
 }
 
 /// <summary>The kind of a file of the application. The numbers are part of the wire format.</summary>

@@ -27,6 +27,9 @@ internal sealed class CodeManifest : IBuiltInPayload<CodeManifest>
     /// <summary>Whether the entry assembly loads only on the master's kind of processor.</summary>
     public bool NeedsProcessor { get; init; }
 
+    /// <summary>Whether the master has <see cref="IMasterCode.PackAsync"/>. An older one does not.</summary>
+    public bool CanPack { get; init; }
+
     public required IReadOnlyList<CodeFile> Files { get; init; }
 
     /// <summary>A hash of all files. Equal for the same files.</summary>
@@ -60,6 +63,8 @@ internal sealed class CodeManifest : IBuiltInPayload<CodeManifest>
             writer.Write(CodeManifestProto.IsPortableField, IsPortable);
         if (NeedsProcessor)
             writer.Write(CodeManifestProto.NeedsProcessorField, NeedsProcessor);
+        if (CanPack)
+            writer.Write(CodeManifestProto.CanPackField, CanPack);
     }
 
     static CodeManifest IBuiltInPayload<CodeManifest>.Read(PayloadReader reader)
@@ -73,6 +78,7 @@ internal sealed class CodeManifest : IBuiltInPayload<CodeManifest>
         long length = 0;
         bool isPortable = false;
         bool needsProcessor = false;
+        bool canPack = false;
         List<CodeFile> files = [];
         while (reader.Next(out int field))
         {
@@ -101,6 +107,9 @@ internal sealed class CodeManifest : IBuiltInPayload<CodeManifest>
                 case CodeManifestProto.NeedsProcessorField:
                     needsProcessor = reader.Read<bool>();
                     break;
+                case CodeManifestProto.CanPackField:
+                    canPack = reader.Read<bool>();
+                    break;
                 default:
                     reader.Skip();
                     break;
@@ -116,6 +125,7 @@ internal sealed class CodeManifest : IBuiltInPayload<CodeManifest>
             Entry = entry,
             IsPortable = isPortable,
             NeedsProcessor = needsProcessor,
+            CanPack = canPack,
             Files = files,
         };
     }

@@ -11,9 +11,7 @@ internal static class CodeSources
     public static CodeSource For(PoolNode node)
     {
         LocalCode localCode = new(node.Name);
-        return node.Role.RunsAnyJob()
-            ? new ShippedCode(node, new CodeCache(CodeCache.DefaultDirectory, TimeProvider.System), localCode)
-            : localCode;
+        return node.Role.RunsAnyJob() ? new ShippedCode(node, CodeCache.Of(node), localCode) : localCode;
     }
 }
 

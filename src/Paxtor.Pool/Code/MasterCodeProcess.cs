@@ -8,6 +8,7 @@ namespace Paxtor.Pool.Code;
 internal sealed class MasterCodeProcess : IMasterCode
 {
     private readonly PoolNode node;
+    private readonly CodeSender sender;
 
     /// <param name="node">
     /// The member. Other members can start this class on every node, and an attached node must not show its program.
@@ -17,6 +18,7 @@ internal sealed class MasterCodeProcess : IMasterCode
         if (!node.IsMaster)
             throw new PoolException($"{node.Name} is not the master. Members get code from the master only.");
         this.node = node;
+        sender = new CodeSender(node.Copies, node.Time);
     }
 
     private ApplicationFiles Files => node.Application ?? ApplicationFiles.OfThisProcess();
@@ -25,6 +27,12 @@ internal sealed class MasterCodeProcess : IMasterCode
 
     public IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(string hash, CancellationToken cancellationToken) =>
         FileChunks.ReadAsync(Files.PathOf(hash), 0, cancellationToken);
+
+    public IAsyncEnumerable<ReadOnlyMemory<byte>> PackAsync(
+        string host,
+        string[] hashes,
+        CancellationToken cancellationToken
+    ) => sender.SendAsync(host, [.. hashes.Select(Files.Find)], cancellationToken);
 }
 
 /// <summary>
@@ -42,4 +50,11 @@ internal interface IMasterCode
     /// <summary>Reads a file of the manifest. Other files are refused.</summary>
     [ContractMethod("read")]
     IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(string hash, CancellationToken cancellationToken);
+
+    /// <summary>Reads files of the manifest as <see cref="PackedCode"/>. Other files are refused.</summary>
+    /// <param name="host">The host that asks, for the report of progress.</param>
+    /// <param name="hashes">The files, in the order in which they are sent.</param>
+    /// <param name="cancellationToken">Ends the stream.</param>
+    [ContractMethod("pack")]
+    IAsyncEnumerable<ReadOnlyMemory<byte>> PackAsync(string host, string[] hashes, CancellationToken cancellationToken);
 }

@@ -109,8 +109,7 @@ internal sealed class ShippedCode(PoolNode node, CodeCache cache, LocalCode loca
             {
                 throw new JobCodeException($"The master's code could not be fetched: {e.Fault.Message}", e);
             }
-            catch (Exception e)
-                when (e is ProcessException or TimeoutException or IOException or UnauthorizedAccessException)
+            catch (Exception e) when (e is ProcessException or TimeoutException)
             {
                 throw new JobCodeException($"The master's code could not be fetched: {e.Message}", e);
             }

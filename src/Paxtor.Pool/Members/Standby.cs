@@ -38,7 +38,7 @@ internal sealed partial class Standby : IDisposable
     /// <summary>Fetches all that the next master needs from the present one.</summary>
     public async Task PrepareAsync()
     {
-        CodeCache cache = new(CodeCache.DefaultDirectory, TimeProvider.System);
+        CodeCache cache = CodeCache.Of(node);
         while (true)
         {
             try
