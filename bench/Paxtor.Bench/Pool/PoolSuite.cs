@@ -7,8 +7,8 @@ using Paxtor.Bench.Reporting;
 namespace Paxtor.Bench.Pool;
 
 /// <summary>
-/// Measures a pool on this machine: starts of jobs, choices of nodes, makespans, jobs with much data, and simulated
-/// placement algorithms.
+/// Measures a pool on this machine: starts of jobs, choices of nodes, makespans, jobs with much data, starts
+/// over a slow link, and simulated placement algorithms.
 /// With <c>--peers</c>, also Erlang's <c>pool</c>.
 /// </summary>
 internal sealed class PoolSuite : ISuite
@@ -42,6 +42,7 @@ internal sealed class PoolSuite : ISuite
             "crash-awaited",
             "crash-master",
             "crash-end",
+            "uplink",
         ];
 
     public async Task RunAsync(BenchOptions options, Report report)
@@ -92,6 +93,15 @@ internal sealed class PoolSuite : ISuite
                 "Crashes of workers and masters",
                 await ListAsync(CrashMeasures.RunAsync(options.Rounds, IsChosen)),
                 FailoverRow.Columns
+            );
+
+        // Only on request, because it adds a network interface to this machine.
+        if (options.Parts is not null && IsChosen("uplink"))
+            report.AddWithoutDisk(
+                $"{Name}-uplink",
+                UplinkMeasures.Title,
+                await ListAsync(UplinkMeasures.RunAsync()),
+                UplinkRow.Columns
             );
 
         if (IsChosen("simulation"))
