@@ -26,7 +26,7 @@ internal sealed partial class CopyProgress(TimeProvider time, ILogger log)
     /// <param name="bytes">Its length before compression.</param>
     public Copy Begin(string host, long bytes)
     {
-        Copy copy = new(this, host);
+        Copy copy = new(this, host) { Unsent = bytes };
         lock (gate)
         {
             if (running.Count == 0)
@@ -52,11 +52,12 @@ internal sealed partial class CopyProgress(TimeProvider time, ILogger log)
             watchers.Remove(watcher);
     }
 
-    private void Advance(string host, long bytes)
+    private void Advance(Copy copy, long bytes)
     {
         lock (gate)
         {
-            watchers.ForEach(watcher => watcher(host));
+            watchers.ForEach(watcher => watcher(copy.Host));
+            copy.Unsent -= bytes;
             sent += bytes;
             if (time.GetElapsedTime(reportedAt) >= Interval)
                 Report();
@@ -67,7 +68,12 @@ internal sealed partial class CopyProgress(TimeProvider time, ILogger log)
     {
         lock (gate)
         {
-            if (running.Remove(copy) && running.Count == 0 && wasReported)
+            if (!running.Remove(copy))
+                return;
+            // The rest of a failed copy is counted again when another copy sends it.
+            if (running.Count > 0)
+                total -= copy.Unsent;
+            else if (wasReported)
                 Report();
         }
     }
@@ -101,8 +107,11 @@ internal sealed partial class CopyProgress(TimeProvider time, ILogger log)
     {
         public string Host => host;
 
+        /// <summary>Under the lock.</summary>
+        public long Unsent { get; set; }
+
         /// <summary>Counts bytes that were sent, before compression.</summary>
-        public void Advance(long bytes) => all.Advance(host, bytes);
+        public void Advance(long bytes) => all.Advance(this, bytes);
 
         public void Dispose() => all.End(this);
     }

@@ -56,6 +56,22 @@ public sealed class CopyProgressTests
     }
 
     [Fact]
+    public void CopyThatAnotherCompletes_IsCountedOnce()
+    {
+        using (CopyProgress.Copy other = progress.Begin("a", 1_000_000))
+        {
+            time.Advance(CopyProgress.Interval);
+            other.Advance(1_000_000);
+            using (CopyProgress.Copy failed = progress.Begin("b", 3_000_000))
+                failed.Advance(1_000_000);
+            using CopyProgress.Copy rest = progress.Begin("b", 2_000_000);
+            rest.Advance(2_000_000);
+        }
+
+        Assert.Equal("Copied 4.0 of 4.0 MB of the program.", reports[^1]);
+    }
+
+    [Fact]
     public void ObserverThatThrows_IsLogged_AndDoesNotFailTheCopy()
     {
         progress.Observer = new CopyObserver(static _ => throw new InvalidOperationException("no display"));
