@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Runtime.InteropServices;
 using Paxtor.Bench.Peers;
 using Paxtor.Bench.Reporting;
 
@@ -28,6 +29,12 @@ internal static class UplinkMeasures
         if (PeerPrograms.OrSay(canRun ? Sshd : null, Lack) is null)
             yield break;
         string folder = Directory.CreateTempSubdirectory("paxtor-uplink-").FullName;
+        // The sshd runs as root, and must not outlast Ctrl+C.
+        using PosixSignalRegistration interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, _ =>
+        {
+            using Process shell = StartShell(folder, TearDown);
+            shell.WaitForExit();
+        });
         try
         {
             await ShellAsync(folder, SetUp);
@@ -98,9 +105,12 @@ internal static class UplinkMeasures
     private static long SentBytes() =>
         long.Parse(File.ReadAllText($"/sys/class/net/{Link}/statistics/tx_bytes"), CultureInfo.InvariantCulture);
 
+    private static Process StartShell(string folder, string script) =>
+        Process.Start(new ProcessStartInfo("sh", ["-c", script]) { WorkingDirectory = folder })!;
+
     private static async Task ShellAsync(string folder, string script)
     {
-        using Process shell = Process.Start(new ProcessStartInfo("sh", ["-c", script]) { WorkingDirectory = folder })!;
+        using Process shell = StartShell(folder, script);
         await shell.WaitForExitAsync();
         if (shell.ExitCode != 0)
             throw new InvalidOperationException($"This script exited with code {shell.ExitCode}:\n{script}");

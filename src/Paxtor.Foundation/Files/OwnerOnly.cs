@@ -22,13 +22,14 @@ internal static class OwnerOnly
     }
 
     /// <summary>Opens a file. A new file gets mode 0600.</summary>
-    public static FileStream OpenFile(string path, FileMode mode, FileAccess access, FileShare share)
+    public static FileStream OpenFile(string path, FileMode mode, FileAccess access, FileShare share, long reservedBytes = 0)
     {
         FileStreamOptions options = new()
         {
             Mode = mode,
             Access = access,
             Share = share,
+            PreallocationSize = reservedBytes,
         };
         if (!OperatingSystem.IsWindows())
             options.UnixCreateMode = FileRights;

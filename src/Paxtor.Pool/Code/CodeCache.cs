@@ -96,6 +96,8 @@ internal sealed class CodeCache
         try
         {
             bool isWritable = await TryUseAsync(app, wanted, cancellationToken).ConfigureAwait(false);
+            // First, because old files may take the room that the new ones need.
+            isWritable = isWritable && TryChange(DeleteOld);
             await FillAsync(app, [.. wanted.DistinctBy(static f => f.Hash)], fetch, cancellationToken)
                 .ConfigureAwait(false);
             // Windows replaces no file that another worker reads or has loaded, so there they take turns.
@@ -105,10 +107,7 @@ internal sealed class CodeCache
                         .TakeAsync(cancellationToken)
                         .ConfigureAwait(false)
                     : null;
-            List<(CodeFile, string)> found = [.. wanted.Select(file => (file, Link(app, file, PathOf(file))))];
-            if (isWritable)
-                DeleteOld();
-            return found;
+            return [.. wanted.Select(file => (file, Link(app, file, PathOf(file))))];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -119,7 +118,8 @@ internal sealed class CodeCache
     private JobCodeException Unusable(Exception cause) =>
         new(
             $"The code cache {directory} on {host} cannot be used: {cause.Message.TrimEnd('.')}. Free some space or "
-                + "make it writable, or set XDG_CACHE_HOME on that host to another directory.",
+                + "make it writable, or set XDG_CACHE_HOME to another directory, on that host or in "
+                + "PoolOptions.Environment.",
             cause
         );
 
@@ -139,16 +139,25 @@ internal sealed class CodeCache
         using FileStream held = await cacheLock.ShareAsync(cancellationToken).ConfigureAwait(false);
         DateTime now = time.GetUtcNow().UtcDateTime;
         OwnerOnly.CreateDirectory(Path.Combine(apps, app));
+        bool isWritable = TryChange(() => Directory.SetLastWriteTimeUtc(Path.Combine(apps, app), now));
+        foreach (string kept in wanted.Select(PathOf).Where(File.Exists))
+            isWritable &= TryChange(() => File.SetLastWriteTimeUtc(kept, now));
+        return isWritable;
+    }
+
+    /// <summary>
+    /// Makes a change that jobs can do without. It fails in a read-only cache, if a person has just emptied the cache,
+    /// and on Windows for a file that a worker has loaded. A write that jobs do need reports the cause.
+    /// </summary>
+    private static bool TryChange(Action change)
+    {
         try
         {
-            Directory.SetLastWriteTimeUtc(Path.Combine(apps, app), now);
-            foreach (string kept in wanted.Select(PathOf).Where(File.Exists))
-                File.SetLastWriteTimeUtc(kept, now);
+            change();
             return true;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // If a file is missing, the attempt to write it reports the cause.
             return false;
         }
     }
@@ -231,7 +240,8 @@ internal sealed class CodeCache
         string temporary = PartOf(PathOf(file));
         try
         {
-            FileStream stream = OwnerOnly.OpenFile(temporary, FileMode.CreateNew, FileAccess.Write, FileShare.None);
+            // With its room reserved, a full disk fails before the file has used the uplink.
+            FileStream stream = OwnerOnly.OpenFile(temporary, FileMode.CreateNew, FileAccess.Write, FileShare.None, file.Length);
             await using (stream.ConfigureAwait(false))
             {
                 using IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -252,7 +262,11 @@ internal sealed class CodeCache
                     throw file.Changed();
             }
 
-            await FileReplacement.MoveAsync(temporary, PathOf(file), cancellationToken).ConfigureAwait(false);
+            // On a network file system, replacing a file would break another host that has loaded it meanwhile.
+            if (await IsWholeAsync(PathOf(file), file, cancellationToken).ConfigureAwait(false))
+                File.Delete(temporary);
+            else
+                await FileReplacement.MoveAsync(temporary, PathOf(file), cancellationToken).ConfigureAwait(false);
             return rest;
         }
         catch
@@ -306,21 +320,7 @@ internal sealed class CodeCache
         {
             if (now - old.LastWriteTimeUtc <= (old.Extension == Part ? KeepPartsFor : KeepFor))
                 continue;
-            try
-            {
-                if (old is DirectoryInfo app)
-                    app.Delete(recursive: true);
-                else
-                    old.Delete();
-            }
-            catch (Exception e)
-                when (e is FileNotFoundException or DirectoryNotFoundException
-                    || (OperatingSystem.IsWindows() && e is IOException or UnauthorizedAccessException)
-                )
-            {
-                // The file is gone, because a person emptied the cache. On Windows, a worker may also have loaded the
-                // file. Then it stays.
-            }
+            _ = TryChange(old is DirectoryInfo app ? () => app.Delete(recursive: true) : old.Delete);
         }
     }
 }

@@ -23,6 +23,9 @@ internal sealed class PieceSizes(TimeProvider time)
     private const double LeastQueueSeconds = 0.2;
     private const double MostQueueSeconds = 0.6;
 
+    /// <summary>A stream that begins late takes the queue of the others for its round trip, and would add to it.</summary>
+    private const double MostSeconds = 2;
+
     private readonly (int Size, long SentAt)[] window = new (int, long)[Processes.StreamProducer.Window];
     private double fastest = double.MaxValue;
     private int next;
@@ -36,7 +39,7 @@ internal sealed class PieceSizes(TimeProvider time)
             double took = time.GetElapsedTime(sentAt).TotalSeconds;
             fastest = Math.Min(fastest, took);
             double allowed = fastest + Math.Clamp(2 * fastest, LeastQueueSeconds, MostQueueSeconds);
-            size = (int)(size * Math.Min(allowed / took, MostGrowth));
+            size = (int)(size * Math.Min(Math.Min(allowed, MostSeconds) / took, MostGrowth));
         }
 
         size = Math.Clamp(size, Least, Most);

@@ -90,7 +90,9 @@ internal sealed class WorkerStarter
             MasterProcess = location.IsHere && !options.MasterFailover ? Environment.ProcessId : 0,
             MayTunnel = !location.IsHere && remote.IsSsh,
         };
-        using StartLimit limit = new(options.StartTimeout, location.NodeHost, copies, time, cancellationToken);
+        // A standby fetches the application, or waits for another host that shares its cache to do so.
+        string? receiver = location.IsStandby ? null : location.NodeHost;
+        using StartLimit limit = new(options.StartTimeout, receiver, copies, time, cancellationToken);
         // What has gone wrong if the limit expires while the worker's shell is not running.
         string? stall = null;
         try

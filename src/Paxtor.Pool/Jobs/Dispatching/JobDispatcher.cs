@@ -41,6 +41,10 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
     private readonly ILogger log;
     private readonly CopiedArguments copied;
     private readonly ITimer giveBack;
+
+    /// <summary>The members whose lack of code was logged.</summary>
+    private readonly ConcurrentDictionary<string, bool> withoutCode = new(StringComparer.Ordinal);
+
     private long lastNumber;
     private bool hasWarnedOfCulture;
 
@@ -307,6 +311,9 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
                 balancer.Report(memberJobs.Node, load);
             if (outcome.LackedCulture && !Interlocked.Exchange(ref hasWarnedOfCulture, true))
                 LogLackedCulture(log, memberJobs.Node);
+            // Another member takes the job, so no exception may ever tell.
+            if (outcome.Kind == JobOutcomeKind.NoCode && withoutCode.TryAdd(memberJobs.Node, true))
+                LogNoCode(log, memberJobs.Node, outcome.Fault?.Message);
             job.End(outcome);
         }
     }
@@ -591,4 +598,7 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
             + "off InvariantGlobalization, or start jobs in CultureInfo.InvariantCulture."
     )]
     private static partial void LogLackedCulture(ILogger log, string node);
+
+    [LoggerMessage(EventId = 558, Level = LogLevel.Warning, Message = "{Node} could not load a job's code: {Reason}")]
+    private static partial void LogNoCode(ILogger log, string node, string? reason);
 }

@@ -136,7 +136,8 @@ public sealed class CodeTransferTests : IDisposable
         app.AssertComplete((await FetchAsync("first")).Files);
 
         await File.AppendAllTextAsync(files.Files[0].Path, "more");
-        Assert.Equal(packs, await Record.ExceptionAsync(() => FetchAsync("second")) is null);
+        Exception? error = await Record.ExceptionAsync(() => FetchAsync("second"));
+        Assert.Equal(packs ? null : typeof(JobCodeException), error?.GetType());
 
         Task<ApplicationFiles> FetchAsync(string cache) =>
             ApplicationFiles

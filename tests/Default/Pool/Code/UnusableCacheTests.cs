@@ -29,10 +29,19 @@ public sealed class UnusableCacheTests : IAsyncDisposable
     {
         await MountAsync("size=1m");
         TestApplication app = new([1, 1], new byte[2 << 20]);
-        AssertExplains(await Assert.ThrowsAsync<JobCodeException>(() => app.BringAsync(Cache)), "No space left");
+        AssertExplains(await Assert.ThrowsAsync<JobCodeException>(() => app.BringAsync(Cache)), "disk was full");
         Assert.Equal([app.Files[0].Hash], Directory.GetFiles(folder["code/files"]).Select(Path.GetFileName));
         await MountAsync("remount,size=4m");
         await app.BringAsync(Cache);
+    }
+
+    [Fact]
+    public async Task DiskThatOldFilesFill_IsFreedBeforeTheFetch()
+    {
+        await MountAsync("size=1m");
+        await new TestApplication(new byte[700_000]).BringAsync(Cache);
+        File.SetLastWriteTimeUtc(Assert.Single(Directory.GetFiles(folder["code/files"])), DateTime.UnixEpoch);
+        await new TestApplication(new byte[700_001]).BringAsync(Cache);
     }
 
     [Fact]

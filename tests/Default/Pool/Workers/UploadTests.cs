@@ -94,6 +94,29 @@ public sealed class UploadTests : IDisposable
     }
 
     [Fact]
+    public async Task HostThatCannotStoreTheApplication_IsLoggedOnce_AndTheOthersTakeItsJobs()
+    {
+        await UseAsync(Options(Host(Run)));
+        string apps = folder[".cache/paxtor/code/apps"];
+        string app = Assert.Single(Directory.GetDirectories(apps));
+        Directory.Delete(app, recursive: true);
+        await File.WriteAllTextAsync(app, "");
+        PoolOptions options = Options(Host(Run));
+        options.Hosts = [.. options.Hosts!, new PoolHost("localhost")];
+        TestLog log = new();
+        await using (WorkerPool pool = await WorkerPool.StartAsync(options, log))
+        {
+            JobOptions there = new() { Node = "up@127.0.0.2" };
+            for (int i = 0; i < 2; i++)
+                await Assert.ThrowsAsync<JobCodeException>(() => pool.RunAsync(() => Chores.Add(1, 2), there));
+            Assert.Equal(55, await pool.MapAsync(Enumerable.Range(1, 10), n => Chores.Add(n, 0)).AggregateAsync(0, static (sum, r) => sum + r.Result));
+            Assert.Equal(1, log.CountOf("up@127.0.0.2 could not load a job's code: The code cache"));
+        }
+
+        await workers.GoneAsync();
+    }
+
+    [Fact]
     public async Task UnwritableHome_IsNamed_AndTheRemedyWorks()
     {
         // Not even root can write below a file.
