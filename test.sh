@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds, then runs tests, several programs at a time. On Debian, it first installs what the chosen tests need.
-# The last line is "N passed, N failed, N skipped".
+# Needs Linux and bash 5.1; elsewhere, run "dotnet test". The last line is "N passed, N failed, N skipped".
 #
 #   ./test.sh                              the default tier; needs PostgreSQL and etcd
 #   ./test.sh --full                       also more faults, browser, ssh, shells, packing, samples, analyzers and lint
@@ -12,19 +12,31 @@
 #   ./test.sh Quorum -class '*LeaseTests'  some tests, of any tier: what follows the names goes to the test program
 #
 # CONTRIBUTING.md explains the tiers, and tests/simulator.md the variables that make random runs longer.
-set -uo pipefail
-cd "$(dirname "$0")" || exit 1
-# The compilers and tests are too short for profile-guided code, and threads that spin take the processor from others.
-export DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
-export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
-# Development changes a node's defaults, so each test chooses its environment itself.
-unset DOTNET_ENVIRONMENT ASPNETCORE_ENVIRONMENT
+set -u
 
 # stop LINE...: ends a run that cannot begin to test.
 stop() {
     printf '%s\n' "$@" "0 passed, 1 failed, 0 skipped"
     exit 1
 }
+
+# Any sh must be able to run the script up to the end of these checks, also the bash 3.2 of macOS.
+[ "$(uname -s)" = Linux ] || stop "./test.sh needs Linux, and this is $(uname -s)." \
+    "Run 'dotnet test', which skips the tests that need Linux, or run ./test.sh in WSL or a Linux container."
+case ${BASH_VERSION:-none} in
+    none | [1-4].* | 5.0.*)
+        stop "./test.sh needs bash 5.1 or later, and this shell is ${BASH_VERSION:+bash }${BASH_VERSION:-not bash}." \
+            "Run it with such a bash, or run 'dotnet test', which needs only the .NET SDK."
+        ;;
+esac
+
+set -o pipefail
+cd "$(dirname "$0")" || exit 1
+# The compilers and tests are too short for profile-guided code, and threads that spin take the processor from others.
+export DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0
+export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
+# Development changes a node's defaults, so each test chooses its environment itself.
+unset DOTNET_ENVIRONMENT ASPNETCORE_ENVIRONMENT
 
 tier=default
 wanted=()

@@ -171,6 +171,25 @@ public sealed class TestScriptTests : IDisposable
         Assert.Matches($@"again: sudo .*/tests/install.sh {packages}\n0 passed, 1 failed, 0 skipped\n1\n$", output);
     }
 
+    [Theory]
+    [InlineData("Darwin", "./test.sh", "needs Linux, and this is Darwin")]
+    [InlineData("Darwin", ".ci/run", "needs Linux, and this is Darwin")]
+    [InlineData("MINGW64_NT-10.0", "./test.sh --full", "needs Linux, and this is MINGW64_NT-10.0")]
+    [InlineData("Linux", "BASH_ENV=3.2.57 ./test.sh", "needs bash 5.1 or later, and this shell is bash 3.2.57")]
+    [InlineData("Linux", "BASH_ENV=5.0.18 .ci/run", "needs bash 5.1 or later, and this shell is bash 5.0.18")]
+    [InlineData("Linux", "dash test.sh", "needs bash 5.1 or later, and this shell is not bash")]
+    public async Task OtherSystemOrShell_IsRefusedOnce_WithWhatToRunInstead(string system, string line, string cause)
+    {
+        Fake("bin/uname", $"echo {system}");
+        foreach (string version in (string[])["3.2.57", "5.0.18"])
+            User.Write(tree[version], $"BASH_VERSION={version}");
+
+        string output = await TypeAsync($"{line} || echo $?");
+
+        Assert.Matches($@"^./test.sh {cause}.\n.*'dotnet test'.*\n0 passed, 1 failed, 0 skipped\n1\n$", output);
+        Assert.False(File.Exists(tree["calls"]));
+    }
+
     private Task<string> TypeAsync(string command) =>
         User.TypesAsync(tree.Path, $"unset PAXTOR_RESULTS UseSharedCompilation; PATH=$PWD/bin:$PATH; {command}");
 
