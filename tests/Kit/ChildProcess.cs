@@ -6,6 +6,9 @@ namespace Paxtor.Tests;
 /// <summary>A process that a test started, and that is gone when the test is.</summary>
 public sealed class ChildProcess : IAsyncDisposable
 {
+    /// <summary>On Windows, the default is the console's code page.</summary>
+    private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false);
+
     private readonly Process process;
     private readonly StringBuilder said = new();
     private readonly Task errors;
@@ -24,19 +27,22 @@ public sealed class ChildProcess : IAsyncDisposable
 
     public StreamWriter Input => process.StandardInput;
 
-    /// <summary>Starts a program that stands beside the tests.</summary>
+    /// <summary>
+    /// Starts a program that stands beside the tests, or else one of the system. On macOS and Windows, anything but a
+    /// .NET program skips the test.
+    /// </summary>
     public static ChildProcess Start(string program, params string[] arguments) => Start(program, arguments, null);
 
     public static ChildProcess Start(string program, string[] arguments, Action<ProcessStartInfo>? configure)
     {
-        string path = Path.Combine(AppContext.BaseDirectory, program);
-        if (OperatingSystem.IsLinux() && !File.Exists(path) && !program.Contains('/', StringComparison.Ordinal))
-            Installed.Require(program);
-        ProcessStartInfo info = new(File.Exists(path) ? path : program, arguments)
+        ProcessStartInfo info = new(Locate(program), arguments)
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            StandardInputEncoding = Utf8,
+            StandardOutputEncoding = Utf8,
+            StandardErrorEncoding = Utf8,
         };
         info.Environment["PAXTOR_REQUEST_TIMEOUT"] = $"{TestOptions.RequestTimeout.TotalSeconds}";
         configure?.Invoke(info);
@@ -69,7 +75,7 @@ public sealed class ChildProcess : IAsyncDisposable
             output.Append(buffer, 0, count);
         } while (count > 0);
         await ExitAsync();
-        return (process.ExitCode, output.ToString(), await ErrorsAsync());
+        return (process.ExitCode, WithLineFeeds(output), await ErrorsAsync());
     }
 
     /// <summary>The next line that it prints; fails when it prints none.</summary>
@@ -124,7 +130,7 @@ public sealed class ChildProcess : IAsyncDisposable
     /// <summary>SIGKILL, and waits until it is gone.</summary>
     public async Task KillAsync()
     {
-        if (OperatingSystem.IsWindows())
+        if (!OperatingSystem.IsLinux())
             process.Kill();
         else if (!process.HasExited)
             Signals.TrySend(process.Id, Signals.SIGKILL);
@@ -148,7 +154,7 @@ public sealed class ChildProcess : IAsyncDisposable
         get
         {
             lock (said)
-                return said.ToString();
+                return WithLineFeeds(said);
         }
     }
 
@@ -162,6 +168,26 @@ public sealed class ChildProcess : IAsyncDisposable
         {
             throw new TimeoutException($"{Name} {what()}: {Said}");
         }
+    }
+
+    /// <summary>Tests expect the line endings of Linux on every system.</summary>
+    private static string WithLineFeeds(StringBuilder text) =>
+        text.ToString().Replace(Environment.NewLine, "\n", StringComparison.Ordinal);
+
+    private static string Locate(string program)
+    {
+        string path = Path.Combine(AppContext.BaseDirectory, program);
+        string bare = path.EndsWith(".exe", StringComparison.Ordinal) ? path[..^".exe".Length] : path;
+        if (Path.GetFileName(bare) == "dotnet")
+            return program;
+        if (File.Exists($"{bare}.dll"))
+            return OperatingSystem.IsWindows() ? $"{bare}.exe" : path;
+        Linux.Require(program);
+        if (File.Exists(path))
+            return path;
+        if (!program.Contains('/', StringComparison.Ordinal))
+            Installed.Require(program);
+        return program;
     }
 
     private static async Task<bool> AsTask(Task task)

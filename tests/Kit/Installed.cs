@@ -2,7 +2,8 @@ namespace Paxtor.Tests;
 
 /// <summary>
 /// Finds the servers and tools that tests need beyond the SDK. A test that lacks one is skipped, except under test.sh,
-/// which has installed it. A fixture cannot skip its tests, so it stays idle until a test uses it.
+/// which has installed it. A fixture cannot skip its tests, so it stays idle until a test uses it. Only Linux
+/// counts as having any, since the tests expect the options of its tools, and control its servers with signals.
 /// </summary>
 public static class Installed
 {
@@ -20,11 +21,12 @@ public static class Installed
     ];
 
     /// <summary>Whether the program is installed under one of these names.</summary>
-    public static bool Has(params string[] names) => Find(names) is not null;
+    public static bool Has(params string[] names) => OperatingSystem.IsLinux() && Find(names) is not null;
 
     /// <summary>Returns the path of the program, which has one of these names, or skips or fails the test.</summary>
     public static string Require(params string[] names)
     {
+        Linux.Require(names[0]);
         if (Find(names) is { } path)
             return path;
         string reason =

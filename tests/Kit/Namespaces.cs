@@ -8,7 +8,11 @@ public static class Namespaces
     public static bool AreAllowed { get; } = OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess && Probe();
 
     /// <summary>Skips the test unless they are allowed.</summary>
-    public static void Require() => Assert.SkipUnless(AreAllowed, "Namespaces need root with CAP_SYS_ADMIN.");
+    public static void Require()
+    {
+        Linux.Require("namespaces");
+        Assert.SkipUnless(AreAllowed, "Namespaces need root with CAP_SYS_ADMIN.");
+    }
 
     private static bool Probe()
     {

@@ -30,11 +30,15 @@ public static partial class Signals
 
     /// <summary>Sends a signal to a process that may have exited.</summary>
     /// <returns>Whether the signal was sent.</returns>
-    public static bool TrySend(int process, int signal) =>
+    public static bool TrySend(int process, int signal)
+    {
+        // macOS has other numbers: this SIGSTOP is its SIGCONT.
+        Linux.Require("signals");
         // These two mean the tests' own group, and every process of the user.
-        process is 0 or -1
+        return process is 0 or -1
             ? throw new ArgumentOutOfRangeException(nameof(process), process, "This is not the id of a process.")
             : Kill(process, signal) == 0;
+    }
 
     /// <summary>Whether all threads have stopped or exited: the letter after the name in parentheses.</summary>
     private static bool HasStopped(int process)

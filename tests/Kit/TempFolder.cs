@@ -8,6 +8,9 @@ public sealed class TempFolder : IDisposable
 {
     private const string Memory = "/dev/shm";
 
+    /// <summary>The TMPDIR of macOS is behind a symbolic link, and leaves no room in the path of a Unix socket.</summary>
+    private const string MacTemp = "/private/tmp";
+
     /// <summary>A voter reserves 72 MiB, and dozens of them run at once.</summary>
     private const long MinFreeBytes = 4L << 30;
 
@@ -28,9 +31,9 @@ public sealed class TempFolder : IDisposable
 
     private TempFolder(bool inMemory) =>
         Path = (
-            inMemory && OperatingSystem.IsLinux()
+            OperatingSystem.IsMacOS() || (inMemory && OperatingSystem.IsLinux())
                 ? Directory.CreateDirectory(
-                    $"{Memory}/{Prefix}{Guid.NewGuid().ToString("N")[..12]}",
+                    $"{(inMemory ? Memory : MacTemp)}/{Prefix}{Guid.NewGuid().ToString("N")[..12]}",
                     UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute
                 )
                 : Directory.CreateTempSubdirectory(Prefix)

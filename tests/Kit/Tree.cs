@@ -32,7 +32,9 @@ public static class Tree
                 .Where(static line => line.Length > 0),
         ];
 
-    public static string Relative(string path) => Path.GetRelativePath(Root, path);
+    /// <summary>A path from the root, with forward slashes on every system.</summary>
+    public static string Relative(string path) =>
+        Path.GetRelativePath(Root, path).Replace(Path.DirectorySeparatorChar, '/');
 
     private static string FindRoot()
     {

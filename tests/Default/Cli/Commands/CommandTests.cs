@@ -184,6 +184,7 @@ public sealed class CommandTests
 
     /// <summary>No worker gets a lock then, so no event tells the demo.</summary>
     [Fact]
+    [NeedsLinux("/bin/sh")]
     public async Task Demo_WhoseMembersFail_SaysWhy_AndLeavesNothing()
     {
         using DemoFolder folder = new();

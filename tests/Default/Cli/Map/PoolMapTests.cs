@@ -1,6 +1,7 @@
 namespace Paxtor.Cli.Tests.Map;
 
 /// <summary><c>paxtor pool map</c> and <c>run</c> by the real program.</summary>
+[NeedsLinux("paxtor pool map")]
 public sealed class PoolMapTests : IDisposable
 {
     private readonly TempFolder folder = new();

@@ -8,7 +8,7 @@ public sealed class PoolGuardTests
     [Fact]
     public async Task NothingIsDue_ItSleepsUntilTheNextTimer()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "It reads /proc.");
+        Linux.Require("/proc");
         await using ChildProcess worker = ChildProcess.Start("TestWorker", "guard", "idle");
         // It also waits for the runtime's locks. A check every 50 ms would make it 20.
         Assert.InRange(int.Parse(await worker.LineAsync(), CultureInfo.InvariantCulture), 0, 12);

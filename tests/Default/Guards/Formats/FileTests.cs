@@ -35,6 +35,7 @@ public sealed partial class FileTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Fixture.LaterReleases), MemberType = typeof(Fixture))]
+    [NeedsLinux("paxtor pool map")]
     public async Task JobLog_IsResumed_AndWrittenAsItWas(string release)
     {
         string old = new Fixture(release).Common("joblog");
@@ -57,6 +58,7 @@ public sealed partial class FileTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Fixture.ReleasesWithJobs), MemberType = typeof(Fixture))]
+    [NeedsLinux("paxtor pool map")]
     public async Task JobLog_WithQuotedInputs_IsResumed(string release)
     {
         File.Copy(new Fixture(release).Common("joblog-quoted"), folder["old"]);
@@ -70,6 +72,7 @@ public sealed partial class FileTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Fixture.ReleasesWithTopics), MemberType = typeof(Fixture))]
+    [NeedsLinux("paxtor pool map")]
     public async Task JobLog_WithALineBreak_IsResumed(string release)
     {
         File.Copy(new Fixture(release).Common("joblog-lines"), folder["old"]);

@@ -49,6 +49,7 @@ public sealed class AddPaxtorTests
     }
 
     [Fact]
+    [NeedsLinux("/proc")]
     public async Task StartThatFails_EndsTheHostAndThoseWhoWait()
     {
         HostApplicationBuilder builder = TestHost.Builder(

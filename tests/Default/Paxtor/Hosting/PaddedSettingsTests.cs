@@ -90,6 +90,7 @@ public sealed class PaddedSettingsTests : IDisposable
     [InlineData("{}\r")]
     [InlineData("{} ")]
     [InlineData("{}/\r")]
+    [NeedsLinux("file names that end in white space")]
     public async Task DataUnderAPaddedName_IsOpenedByThatSetting_AndNeverLeftForANewCluster(string form)
     {
         string padded = Pad(form, Data);
@@ -101,6 +102,7 @@ public sealed class PaddedSettingsTests : IDisposable
     }
 
     [Fact]
+    [NeedsLinux("file names that end in white space")]
     public async Task DataUnderBothNames_IsRefused_UnlessTheSettingIsClean()
     {
         await TokenAsync(Data);
@@ -110,6 +112,7 @@ public sealed class PaddedSettingsTests : IDisposable
     }
 
     [Fact]
+    [NeedsLinux("file names that end in white space")]
     public async Task LinkFromThePaddedName_IsTheSameData()
     {
         long first = await TokenAsync(Data);

@@ -7,10 +7,12 @@ public sealed class FencedFileLinkTests : IDisposable
 {
     private const string Target = "data/report.json";
 
-    private readonly TempFolder folder = new();
+    private readonly TempFolder folder;
 
     public FencedFileLinkTests()
     {
+        Linux.Require("symbolic links");
+        folder = new();
         Directory.CreateDirectory(At("data/inner"));
         Directory.CreateDirectory(At("app"));
         Link("app/absolute", At(Target));
@@ -137,11 +139,8 @@ public sealed class FencedFileLinkTests : IDisposable
         Assert.Equal(["report.json"], Files("data"));
     }
 
-    private static async Task RunAsync(string program, params string[] arguments)
-    {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only detected on Linux.");
+    private static async Task RunAsync(string program, params string[] arguments) =>
         Assert.Equal(0, (await ChildProcess.RunAsync(program, arguments)).Code);
-    }
 
     private string At(string name) => folder[name];
 

@@ -11,7 +11,7 @@ public sealed class FencedFileSyncTests
     [InlineData(nameof(LaterSyncsFail), "fence/file.fence", "directory")]
     public async Task FailedSync_IsAnError(string test, params string[] failing)
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Needs strace.");
+        Linux.Require("strace");
         using TempFolder folder = new();
         foreach (string name in new[] { "fence", "directory" })
             await WriteAsync(Path.Combine(Directory.CreateDirectory(folder[name]).FullName, "file"), "old", 7);

@@ -185,7 +185,7 @@ public sealed class FencedFileTests : IDisposable
     [Fact]
     public async Task SuspendedWriterInAnotherProcess_BlocksTheNext_UntilItEnds()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Needs the command flock.");
+        Linux.Require("flock");
         await WriteAsync("old", 7);
         Task next;
         await using (ChildProcess writer = ChildProcess.Start("flock", path + ".fence", "sh", "-c", "echo locked; cat"))

@@ -6,6 +6,7 @@ namespace Paxtor.Tests.Node;
 
 /// <summary>What a running node does with its files of secrets.</summary>
 [UnsupportedOSPlatform("windows")]
+[NeedsLinux("file modes")]
 public sealed class NodeCredentialsTests : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);

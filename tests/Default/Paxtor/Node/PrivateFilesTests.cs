@@ -8,6 +8,7 @@ namespace Paxtor.Tests.Node;
 /// Files of a node are for its user alone: those that it writes, and those with secrets that it reads.
 /// </summary>
 [UnsupportedOSPlatform("windows")]
+[NeedsLinux("file modes")]
 public sealed class PrivateFilesTests : IDisposable
 {
     private const UnixFileMode Others = (UnixFileMode)0b000_111_111;

@@ -6,6 +6,7 @@ using Paxtor.Sessions;
 namespace Paxtor.Tests.Sessions;
 
 /// <summary>The script of the witness alone. A shell takes the place of the node.</summary>
+[NeedsLinux("the crash witness")]
 public sealed class WitnessScriptTests
 {
     /// <summary>Longer than a test may take.</summary>
@@ -19,7 +20,6 @@ public sealed class WitnessScriptTests
     [InlineData("busybox", "sh", Traits = ["Run", "Full"])]
     public async Task NodeKilled_BothNoticesAreSent(params string[] shell)
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux has witnesses.");
         Installed.Require(shell[0]);
         using Node node = new(LongTimeToLive, shell);
         await node.UntilWatchedAsync();
@@ -32,7 +32,6 @@ public sealed class WitnessScriptTests
     [Fact]
     public async Task NodeKilled_TheKernelsSignalIsEnough()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux has witnesses.");
         Installed.Require("setpriv");
         using Node node = new(LongTimeToLive, "setpriv", "--pdeathsig", "USR1", "sh");
         await node.UntilWatchedAsync();
@@ -43,7 +42,6 @@ public sealed class WitnessScriptTests
     [Fact]
     public async Task OneReceiverIsGone_TheOtherGetsItsNotice()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux has witnesses.");
         using Node node = new(LongTimeToLive, "sh");
         await node.UntilWatchedAsync();
         node.First.Dispose();
@@ -54,7 +52,6 @@ public sealed class WitnessScriptTests
     [Fact]
     public async Task WokenWhileTheNodeLives_NothingIsSent()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux has witnesses.");
         using Node node = new(timeToLive: 1, "sh");
         await node.UntilWatchedAsync();
         node.Run("kill -USR1 $witness");
@@ -67,7 +64,6 @@ public sealed class WitnessScriptTests
     [Fact]
     public async Task InheritedDescriptors_AreClosed()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux has witnesses.");
         using Node node = new(LongTimeToLive, "sh");
         await node.UntilWatchedAsync();
         Assert.Equal("closed", await node.AskAsync("test -e /proc/$witness/fd/9 && printf open || printf closed"));
@@ -76,7 +72,6 @@ public sealed class WitnessScriptTests
     [Fact]
     public async Task NoMoreNeeded_NothingIsSent()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux has witnesses.");
         using Node node = new(LongTimeToLive, "sh");
         await node.UntilWatchedAsync();
         node.Input.Send("\n"u8);
@@ -92,7 +87,6 @@ public sealed class WitnessScriptTests
     [InlineData("(read go <&3; sleep 1; printf ended >&3) &")]
     public async Task ProgramOfTheNode_EndsFirst(string program)
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Only Linux has witnesses.");
         using Node node = new(LongTimeToLive, [], program, "sh");
         await node.UntilWatchedAsync();
         node.Kill();

@@ -48,6 +48,7 @@ public sealed class CronTests
     [InlineData("W. Europe Standard Time", "Europe/Berlin", 5)]
     [InlineData("america/new_york", "America/New_York", 11)]
     [InlineData("Tokyo Standard Time", "Asia/Tokyo", 22)]
+    [NeedsLinux("its time zone files")]
     public void ZoneId_OfIanaOrWindows_IsFound(string id, string iana, int hourInUtc)
     {
         Schedule schedule = Schedule.Cron("0 7 * * *", id);
@@ -81,6 +82,7 @@ public sealed class CronTests
     [InlineData(" TZ=Europe/Berlin\n0 7 * * *", "Europe/Berlin", "0 7 * * *")]
     [InlineData("CRON_TZ=Europe/Berlin @daily", "W. Europe Standard Time", "@daily")]
     [InlineData("CRON_TZ=\"W. Europe Standard Time\" 0 7 * * *", "UTC", "0 7 * * *")]
+    [NeedsLinux("its time zone files")]
     public void ZonePrefix_IsStoredAsTheZone(string expression, string timeZone, string stored) =>
         Assert.Equal(Stored(stored, "Europe/Berlin"), Schedule.Cron(expression, timeZone).Encode());
 
@@ -176,6 +178,7 @@ public sealed class CronTests
     [InlineData("America/Havana")]
     [InlineData("America/Santiago")]
     [InlineData("Australia/Lord_Howe")]
+    [NeedsLinux("its time zone files")]
     public void EqualSetsOfTimes_AreDueAsTheClocksShow_HoweverTheyAreSpelled(string id)
     {
         TimeZoneInfo zone = TimeZoneInfo.FindSystemTimeZoneById(id);

@@ -62,6 +62,7 @@ public sealed class ScheduleTests
     [InlineData("America/New_York")]
     [InlineData("Africa/Casablanca")]
     [InlineData("Australia/Lord_Howe")]
+    [NeedsLinux("its time zone files")]
     public void Cron_AllMinutesAroundTheChanges_AsTheClocksShow(string name)
     {
         TimeZoneInfo zone = TimeZoneInfo.FindSystemTimeZoneById(name);

@@ -156,7 +156,7 @@ internal static class FileParsers
 
     private static void Backup(byte[] input)
     {
-        string path = Path.Combine("/dev/shm", $"paxtor-fuzz-{Environment.ProcessId}");
+        string path = Path.Combine(Parser.Scratch, $"paxtor-fuzz-{Environment.ProcessId}");
         File.WriteAllBytes(path, WithChecksums(input, "PXBK"u8));
         Guard(() =>
         {

@@ -148,7 +148,7 @@ internal static class HandshakeParsers
 
     private static void Revocations(byte[] input)
     {
-        string path = Path.Combine("/dev/shm", $"paxtor-fuzz-{Environment.ProcessId}.crl");
+        string path = Path.Combine(Parser.Scratch, $"paxtor-fuzz-{Environment.ProcessId}.crl");
         File.WriteAllText(path, PemEncoding.WriteString("X509 CRL", input));
         Parser.Unless<TransportException>(() => RevocationList.FromFile(path));
         File.Delete(path);

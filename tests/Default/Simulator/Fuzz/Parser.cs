@@ -12,6 +12,9 @@ internal sealed record Parser(string Name, Action<byte[]> Read, params byte[][] 
     private const long BytesPerByte = 1024;
     private const long BytesAlways = 1 << 20;
 
+    /// <summary>The folder for inputs that are read from a file. In memory on Linux, where the fuzzer runs.</summary>
+    public static string Scratch => OperatingSystem.IsLinux() ? "/dev/shm" : Path.GetTempPath();
+
     /// <summary>Reads an input, and throws when that takes memory out of proportion to the input's length.</summary>
     public void Run(byte[] input)
     {

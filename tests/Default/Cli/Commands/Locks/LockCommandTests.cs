@@ -4,6 +4,7 @@ using Paxtor.Cli.Tests.Processes;
 namespace Paxtor.Cli.Tests.Commands;
 
 /// <summary><c>paxtor lock</c> against three voters, which the tests of the class share.</summary>
+[NeedsLinux("sh and signals")]
 public sealed class LockCommandTests(LocalQuorum quorum) : IClassFixture<LocalQuorum>
 {
     [Fact]

@@ -5,6 +5,7 @@ using Paxtor.Cli.Commands;
 namespace Paxtor.Cli.Tests.Commands;
 
 /// <summary>How <c>paxtor lock</c> reads its own command lines and those of flock. '' is an empty word.</summary>
+[NeedsLinux("its programs, such as /bin/echo")]
 public sealed class LockWordsTests
 {
     [Theory]

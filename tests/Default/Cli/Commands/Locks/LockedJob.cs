@@ -15,7 +15,7 @@ internal sealed class LockedJob : IAsyncDisposable
     /// <summary>A session that a test can see expire. The margin is for a busy machine to kill the tree.</summary>
     public static readonly string[] ShortSession = ["--session-ttl", "12", "--session-margin", "4"];
 
-    private readonly TempFolder folder = new();
+    private readonly TempFolder folder;
 
     /// <param name="quorum">The voters.</param>
     /// <param name="script">
@@ -25,6 +25,8 @@ internal sealed class LockedJob : IAsyncDisposable
     /// <param name="options">More options of the command.</param>
     public LockedJob(string quorum, string script, string[] options)
     {
+        Linux.Require("sh and signals");
+        folder = new();
         const string Ignore = "trap '' HUP INT QUIT TERM";
         Write("step", "echo ready; while [ -e step ]; do sleep 0.1; done");
         Write("stubborn", $"{Ignore}; exec ./step");

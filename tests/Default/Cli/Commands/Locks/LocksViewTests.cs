@@ -80,7 +80,8 @@ public sealed class LocksViewTests
                   <n@h#1.4> waits (1.0s)
 
             """,
-            new LocksView(locks, Now).Graph()
+            new LocksView(locks, Now).Graph(),
+            ignoreLineEndingDifferences: true
         );
         Assert.Equal("No requests are waiting for a lock.\n", new LocksView(locks[..1], Now).Graph());
     }
@@ -122,7 +123,8 @@ public sealed class LocksViewTests
               <n@h#1.7> waits (1.0s), in or behind a deadlock
 
             """,
-            new LocksView(locks, Now).Graph()
+            new LocksView(locks, Now).Graph(),
+            ignoreLineEndingDifferences: true
         );
     }
 

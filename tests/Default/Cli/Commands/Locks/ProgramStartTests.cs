@@ -5,6 +5,7 @@ using Paxtor.Foundation.Unix;
 namespace Paxtor.Cli.Tests.Commands;
 
 /// <summary>A user's program starts as it would from a shell.</summary>
+[NeedsLinux("posix_spawn and /proc")]
 public sealed class ProgramStartTests : IDisposable
 {
     /// <summary>A script without <c>#!</c> that prints what it has inherited.</summary>

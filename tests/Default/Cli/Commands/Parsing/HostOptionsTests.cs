@@ -22,6 +22,7 @@ public sealed class HostOptionsTests : IDisposable
     [InlineData("a by rsh -T -p 2", "--remote-shell", "rsh", "-S", "a:2")]
     [InlineData("a, b 2", "-S", "@x/a,@y/2/b,c", "-S", "@x+y")]
     [InlineData("c", "-S", "@x/a,c,@c")]
+    [NeedsLinux("sh")]
     public void Apply_ReadsHostsAndLogins(string expected, params string[] arguments) =>
         Assert.Equal(expected, Describe(Parse(arguments)));
 
@@ -39,6 +40,7 @@ public sealed class HostOptionsTests : IDisposable
     [InlineData("--host: 'a,b' is not a valid host name", "--host", "a,b")]
     [InlineData("Use one", "--host", "a", "--ssh", "x", "--remote-shell", "y")]
     [InlineData("--master-host is 'm:80'", "--host", "a", "--master-host", "m:80")]
+    [NeedsLinux("/dev/zero")]
     public void Apply_BadInput_NamesTheCause(string expected, params string[] arguments) =>
         Assert.Contains(
             expected,

@@ -9,7 +9,7 @@ public sealed class FailingDiskTests : IDisposable
     private readonly TempFolder data = new();
     private readonly TempFolder folder = new();
 
-    public FailingDiskTests() => Assert.SkipUnless(OperatingSystem.IsLinux(), "Needs strace.");
+    public FailingDiskTests() => Linux.Require("strace");
 
     public void Dispose()
     {

@@ -40,7 +40,7 @@ public sealed class DiskSyncTests : IDisposable
     [Fact]
     public void ErrorOfTheSystem_NamesThePath()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Linux refuses to sync /dev/null.");
+        Linux.Require("its refusal to sync /dev/null");
         using FileStream device = new("/dev/null", FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
         IOException refused = Assert.Throws<IOException>(() => DiskSync.All(device));
         Assert.Equal(EINVAL, refused.HResult);

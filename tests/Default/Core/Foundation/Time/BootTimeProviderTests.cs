@@ -21,7 +21,7 @@ public sealed class BootTimeProviderTests
     [Fact]
     public void On_Linux_it_counts_from_boot_with_suspend()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "reads /proc");
+        Linux.Require("/proc");
 
         // The kernel reckons /proc/uptime on the same clock.
         double Uptime() => double.Parse(File.ReadAllText("/proc/uptime").Split(' ')[0], CultureInfo.InvariantCulture);

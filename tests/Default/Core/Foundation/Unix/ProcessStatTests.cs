@@ -27,6 +27,7 @@ public sealed class ProcessStatTests
     }
 
     [Fact]
+    [NeedsLinux("/proc")]
     public void This_process_is_found_with_its_parent()
     {
         string parent = File.ReadLines("/proc/self/status").Single(static line => line.StartsWith("PPid:"))[5..];

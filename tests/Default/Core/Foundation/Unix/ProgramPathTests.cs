@@ -2,6 +2,7 @@ using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Foundation.Tests;
 
+[NeedsLinux("/bin/sh and symbolic links")]
 public sealed class ProgramPathTests
 {
     [Theory]

@@ -143,7 +143,7 @@ public sealed class LogThreadTests : IDisposable
     [InlineData("meta", false)]
     public void Thread_WhoseFilesAreGone_AcknowledgesNothingMore_AndSaysWhy(string loss, bool writes)
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Needs inodes, and open files that can be deleted.");
+        Linux.Require("inodes, and open files that can be deleted");
         var events = new Events();
         using VoterStorage storage = Form();
         using var thread = new LogThread(storage, events);

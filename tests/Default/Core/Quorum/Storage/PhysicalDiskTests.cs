@@ -12,7 +12,7 @@ public sealed class PhysicalDiskTests : IDisposable
     [Fact]
     public async Task FilesThatRootMakes_BelongToTheOwnerOfTheDirectory()
     {
-        Assert.SkipUnless(OperatingSystem.IsLinux(), "Needs the stat of Linux.");
+        Linux.Require("stat");
         Assert.SkipUnless(Environment.IsPrivilegedProcess, "Only root can make files of others.");
         await RunAsync("chown", "12345:23456", folder.Path);
         using PhysicalDisk disk = PhysicalDisk.OpenDirectory(folder.Path);

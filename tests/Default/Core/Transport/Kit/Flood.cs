@@ -25,6 +25,7 @@ internal sealed class Flood : IAsyncDisposable
     /// <param name="enough">Completes <see cref="Filled"/> after so many connections.</param>
     public Flood(int port, int enough)
     {
+        Linux.Require("loopback addresses other than 127.0.0.1");
         this.port = port;
         this.enough = enough;
         Func<Socket, Task>[] kinds = [static _ => Task.CompletedTask, DripAsync, SendGarbageAsync, BeginTlsAsync];

@@ -13,6 +13,7 @@ public sealed class NoticeTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [NeedsLinux("a socket that two owners write to")]
     public async Task A_notice_arrives_when_its_bytes_are_written(bool encrypted)
     {
         ClusterSecret secret = ClusterSecret.New();

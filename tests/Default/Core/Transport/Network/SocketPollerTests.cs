@@ -9,10 +9,9 @@ public sealed class SocketPollerTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [NeedsLinux("epoll")]
     public async Task Frame_for_an_idle_node_is_handled_on_the_thread_of_the_poller(bool tls)
     {
-        if (!OperatingSystem.IsLinux())
-            return;
         using TransportSecurity security = tls
             ? TransportSecurity.FromSecret(ClusterSecret.New())
             : TransportSecurity.None;
@@ -39,10 +38,9 @@ public sealed class SocketPollerTests
 
     /// <summary>Otherwise each frame would wake two threads.</summary>
     [Fact]
+    [NeedsLinux("epoll")]
     public async Task Socket_that_dotnet_has_waited_for_is_taken_from_its_event_thread()
     {
-        if (!OperatingSystem.IsLinux())
-            return;
         (Socket near, Socket far) = await ConnectAsync();
         using Socket peer = far;
         Task<int> handshake = near.ReceiveAsync(new byte[1]);

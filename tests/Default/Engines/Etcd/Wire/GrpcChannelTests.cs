@@ -43,7 +43,8 @@ public sealed class GrpcChannelTests
         using GrpcChannel channel = new(address, tls: null, Wait.Limit);
         GrpcReply reply = await CallAsync(channel, CancellationToken.None);
         Assert.Equal(CallVerdict.Refused, EtcdErrors.Of(reply));
-        Assert.Equal($"Connection refused ({address.Authority})", reply.Message);
+        string refused = new SocketException((int)SocketError.ConnectionRefused).Message;
+        Assert.Equal($"{refused} ({address.Authority})", reply.Message);
     }
 
     [Theory]

@@ -16,6 +16,8 @@ public sealed class PostgreSqlOutboxTests(PostgreSqlServer server) : OutboxTests
     public override async ValueTask DisposeAsync()
     {
         await base.DisposeAsync();
+        if (!PostgreSqlServer.IsInstalled)
+            return; // A test that is skipped twice fails.
         await server.ExecuteAsync($"DROP DATABASE IF EXISTS {prefix}main WITH (FORCE)");
         await server.ExecuteAsync($"DROP DATABASE IF EXISTS {prefix}second WITH (FORCE)");
     }

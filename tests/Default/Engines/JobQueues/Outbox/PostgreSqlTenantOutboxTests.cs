@@ -16,6 +16,8 @@ public sealed class PostgreSqlTenantOutboxTests(PostgreSqlServer server) : Tenan
     public override async ValueTask DisposeAsync()
     {
         await base.DisposeAsync();
+        if (!PostgreSqlServer.IsInstalled)
+            return; // A test that is skipped twice fails.
         foreach (string database in created)
             await server.ExecuteAsync($"DROP DATABASE {prefix}{database} WITH (FORCE)");
     }

@@ -122,6 +122,7 @@ public sealed class SqliteTenantOutboxTests : TenantOutboxTests
     }
 
     [Fact]
+    [NeedsLinux("symbolic links")]
     public async Task SingleDatabaseUnderAnotherName_IsStillRelayedWithoutAPoll()
     {
         await CreateAsync("main");

@@ -21,6 +21,7 @@ public sealed class SilentServerTests
     [InlineData("127.0.0.1", "::ffff:127.0.0.1")]
     [InlineData("localhost", "127.0.0.1")]
     [InlineData("::1", "::1")]
+    [NeedsLinux("/proc")]
     public async Task Interruption_EndsOnlyConnectionsToTheAddressAndPort(string host, string dialed)
     {
         IPAddress address = IPAddress.Parse(dialed);
@@ -37,6 +38,7 @@ public sealed class SilentServerTests
     [Theory]
     [InlineData("", "")]
     [InlineData("@", "\0")]
+    [NeedsLinux("/proc")]
     public async Task Interruption_EndsOnlyConnectionsToTheSocketPath(string hostPrefix, string pathPrefix)
     {
         using TempFolder folder = new();

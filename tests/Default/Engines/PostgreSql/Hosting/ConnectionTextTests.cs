@@ -24,7 +24,7 @@ public sealed class ConnectionTextTests
     [InlineData("postgres://me@[::1]:5433,b/shop", "[::1]:5433,b:5432/shop")]
     [InlineData("postgres://me@%2Frun%2Fpostgresql", "/run/postgresql:5432/me")]
     [InlineData("Host=::1;Database=my shop", "[::1]:5432/my shop")]
-    [InlineData("Host=my_db, b:1;Port=2;Database=shop", "my_db:2,b:1/shop")]
+    [InlineData("Host=my_db, db:1;Port=2;Database=shop", "my_db:2,db:1/shop")]
     [InlineData("Host=/cloudsql/project:region:db;Database=shop", "/cloudsql/project:region:db:5432/shop")]
     public void Hosts_AreRead(string text, string shown) => Assert.Equal(shown, Database.Of(text, Own).ToString());
 

@@ -10,6 +10,7 @@ namespace Paxtor.Tests.Processes.Contracts;
 public sealed class MessageLimitsTests
 {
     [Fact]
+    [NeedsLinux("its stacks of 8 MiB")]
     public void Specs_NestedUpToTheLimit_ComeBack()
     {
 #if DEBUG
