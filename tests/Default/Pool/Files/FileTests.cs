@@ -34,6 +34,7 @@ public sealed class FileTests
     }
 
     [Fact]
+    [NeedsLinux("/etc and symbolic links")]
     public async Task Errors_AreThoseOfFiles()
     {
         await using JobNetwork network = await JobNetwork.StartAsync();

@@ -17,6 +17,8 @@ internal sealed class WorkerProcesses
 
     private static readonly TimeSpan LongestExec = TimeSpan.FromSeconds(5);
 
+    public WorkerProcesses() => Linux.Require("/proc");
+
     /// <summary>Stands among the arguments of the pool's workers.</summary>
     public string Tag { get; } = "tag-" + Guid.NewGuid().ToString("N");
 

@@ -9,6 +9,7 @@ namespace Paxtor.Pool.Tests.Output;
 public sealed class OutputTests
 {
     [Fact]
+    [NeedsLinux("its line endings")]
     public async Task Print_AppearsWhereTheJobWasStarted_InOrder_BeforeItsResult()
     {
         await using JobNetwork network = await JobNetwork.StartAsync();
@@ -24,6 +25,7 @@ public sealed class OutputTests
     }
 
     [Fact]
+    [NeedsLinux("its line endings")]
     public async Task OutputAndErrors_KeepTheirOrderAndGoToTheirWriters()
     {
         await using JobNetwork network = await JobNetwork.StartAsync();
@@ -37,6 +39,7 @@ public sealed class OutputTests
     }
 
     [Fact]
+    [NeedsLinux("its line endings")]
     public async Task WithoutAWriterOfItsOwn_ItAppearsInTheMembersOutput_AlsoOfJobsThatJobsStart()
     {
         await using JobNetwork network = await JobNetwork.StartAsync(workers: 2);
@@ -48,6 +51,7 @@ public sealed class OutputTests
     }
 
     [Fact]
+    [NeedsLinux("its line endings")]
     public async Task ManyJobsAtOnce_EachHasItsLinesInOrder()
     {
         await using JobNetwork network = await JobNetwork.StartAsync(workers: 2, masterTakesJobs: true);

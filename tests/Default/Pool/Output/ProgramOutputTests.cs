@@ -11,6 +11,7 @@ public sealed class ProgramOutputTests
     /// Otherwise a warning that output cannot be sent would be sent as output, and cause the next warning.
     /// </summary>
     [Fact]
+    [NeedsLinux("appending to an open file")]
     public void TextOfTheWorkerItself_IsNotTakenForThatOfPrograms()
     {
         string path = Path.Combine(Home.Path, "printed");

@@ -126,6 +126,7 @@ public sealed class HostsFileTests
     }
 
     [Fact]
+    [NeedsLinux("/dev/zero")]
     public void Read_FileWithoutALength_StopsAtTheLimit() =>
         Assert.Contains(
             "is larger than 1048576 bytes",

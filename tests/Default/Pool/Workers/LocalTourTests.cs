@@ -22,6 +22,6 @@ public sealed class LocalTourTests
                 info.Environment["PATH"] = folder.Path;
         });
 
-        Assert.Equal((0, $"passed{Environment.NewLine}", ""), await tour.EndAsync());
+        Assert.Equal((0, "passed\n", ""), await tour.EndAsync());
     }
 }

@@ -6,6 +6,7 @@ using Paxtor.Pool.Workers;
 namespace Paxtor.Pool.Tests.Workers;
 
 /// <summary>Three shells stand for a master, the shell of its worker, and the worker.</summary>
+[NeedsLinux("sh and /proc")]
 public sealed class MasterParentTests
 {
     [Fact]
