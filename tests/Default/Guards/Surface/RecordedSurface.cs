@@ -14,7 +14,12 @@ internal sealed class RecordedSurface(string folder)
 
     /// <summary>Adds items, and keeps all that are recorded.</summary>
     public void Add(IEnumerable<string> items) =>
-        File.WriteAllLines(Added, Sorted(File.ReadAllLines(Added).Union(items).Except(Released)));
+        File.WriteAllText(
+            Added,
+            string.Concat(
+                Sorted(File.ReadAllLines(Added).Union(items).Except(Released)).Select(static item => $"{item}\n")
+            )
+        );
 
     /// <summary>Describes how the items differ from the recorded ones. Empty if they are the same.</summary>
     public string Compare(IReadOnlyCollection<string> items)
