@@ -154,7 +154,12 @@ public sealed class FencedFileTests : IDisposable
         {
             while (!done.IsCancellationRequested)
             {
-                string read = await File.ReadAllTextAsync(path, CancellationToken.None);
+                // On Windows, a reader that does not share deletion and a rename exclude each other.
+                using StreamReader file = new(
+                    path,
+                    new FileStreamOptions { Share = FileShare.ReadWrite | FileShare.Delete }
+                );
+                string read = await file.ReadToEndAsync(CancellationToken.None);
                 Assert.Equal(Content(int.Parse(read.AsSpan(0, 3))), read);
             }
         });
