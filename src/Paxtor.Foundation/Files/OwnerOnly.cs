@@ -22,7 +22,13 @@ internal static class OwnerOnly
     }
 
     /// <summary>Opens a file. A new file gets mode 0600.</summary>
-    public static FileStream OpenFile(string path, FileMode mode, FileAccess access, FileShare share, long reservedBytes = 0)
+    public static FileStream OpenFile(
+        string path,
+        FileMode mode,
+        FileAccess access,
+        FileShare share,
+        long reservedBytes = 0
+    )
     {
         FileStreamOptions options = new()
         {

@@ -241,7 +241,13 @@ internal sealed class CodeCache
         try
         {
             // With its room reserved, a full disk fails before the file has used the uplink.
-            FileStream stream = OwnerOnly.OpenFile(temporary, FileMode.CreateNew, FileAccess.Write, FileShare.None, file.Length);
+            FileStream stream = OwnerOnly.OpenFile(
+                temporary,
+                FileMode.CreateNew,
+                FileAccess.Write,
+                FileShare.None,
+                file.Length
+            );
             await using (stream.ConfigureAwait(false))
             {
                 using IncrementalHash hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);

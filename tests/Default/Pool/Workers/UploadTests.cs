@@ -109,7 +109,11 @@ public sealed class UploadTests : IDisposable
             JobOptions there = new() { Node = "up@127.0.0.2" };
             for (int i = 0; i < 2; i++)
                 await Assert.ThrowsAsync<JobCodeException>(() => pool.RunAsync(() => Chores.Add(1, 2), there));
-            Assert.Equal(55, await pool.MapAsync(Enumerable.Range(1, 10), n => Chores.Add(n, 0)).AggregateAsync(0, static (sum, r) => sum + r.Result));
+            Assert.Equal(
+                55,
+                await pool.MapAsync(Enumerable.Range(1, 10), n => Chores.Add(n, 0))
+                    .AggregateAsync(0, static (sum, r) => sum + r.Result)
+            );
             Assert.Equal(1, log.CountOf("up@127.0.0.2 could not load a job's code: The code cache"));
         }
 
