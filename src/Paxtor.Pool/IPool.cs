@@ -264,7 +264,8 @@ public partial interface IPool
         CancellationToken cancellationToken = default
     );
 
-    /// <inheritdoc cref="MapAsync{TIn, TOut}(IEnumerable{TIn}, Expression{Func{TIn, TOut}}, MapOptions?, CancellationToken)"/>
+    /// <inheritdoc cref="MapAsync{TIn, TOut}(IEnumerable{TIn}, Expression{Func{TIn, TOut}}, MapOptions?,
+    /// CancellationToken)"/>
     IAsyncEnumerable<JobResult<TIn, TOut>> MapAsync<TIn, TOut>(
         IEnumerable<TIn> inputs,
         Expression<Func<TIn, Task<TOut>>> job,
@@ -272,7 +273,8 @@ public partial interface IPool
         CancellationToken cancellationToken = default
     );
 
-    /// <inheritdoc cref="MapAsync{TIn, TOut}(IEnumerable{TIn}, Expression{Func{TIn, TOut}}, MapOptions?, CancellationToken)"/>
+    /// <inheritdoc cref="MapAsync{TIn, TOut}(IEnumerable{TIn}, Expression{Func{TIn, TOut}}, MapOptions?,
+    /// CancellationToken)"/>
     IAsyncEnumerable<JobResult<TIn, TOut>> MapAsync<TIn, TOut>(
         IEnumerable<TIn> inputs,
         Expression<Func<TIn, ValueTask<TOut>>> job,

@@ -26,6 +26,8 @@ public sealed record PoolStartFailure(
     IReadOnlyList<string> LastLines
 )
 {
-    /// <summary>For how long after the first failure another attempt is worthwhile. Zero if the cause persists.</summary>
+    /// <summary>
+    /// For how long after the first failure another attempt is worthwhile. Zero if the cause persists.
+    /// </summary>
     internal TimeSpan RetryFor { get; init; }
 }

@@ -8,7 +8,9 @@ public sealed class TempFolder : IDisposable
 {
     private const string Memory = "/dev/shm";
 
-    /// <summary>The TMPDIR of macOS is behind a symbolic link, and leaves no room in the path of a Unix socket.</summary>
+    /// <summary>
+    /// The TMPDIR of macOS is behind a symbolic link, and leaves no room in the path of a Unix socket.
+    /// </summary>
     private const string MacTemp = "/private/tmp";
 
     /// <summary>A voter reserves 72 MiB, and dozens of them run at once.</summary>

@@ -23,7 +23,9 @@ internal sealed class PieceSizes(TimeProvider time)
     private const double LeastQueueSeconds = 0.2;
     private const double MostQueueSeconds = 0.6;
 
-    /// <summary>A stream that begins late takes the queue of the others for its round trip, and would add to it.</summary>
+    /// <summary>
+    /// A stream that begins late takes the queue of the others for its round trip, and would add to it.
+    /// </summary>
     private const double MostSeconds = 2;
 
     private readonly (int Size, long SentAt)[] window = new (int, long)[Processes.StreamProducer.Window];

@@ -107,8 +107,8 @@ internal sealed partial class PoolNode : IAsyncDisposable
 
     /// <summary>
     /// Whether a worker was lost within the last <see cref="PoolLimits.StartTimeout"/> and is not back yet, or this
-    /// master reached its host in that time. The master starts it again, so a job that no member can take may wait for it.
-    /// <see cref="MembersChanged"/> reports its return. Thread-safe.
+    /// master reached its host in that time. The master starts it again, so a job that no member can take may wait for
+    /// it. <see cref="MembersChanged"/> reports its return. Thread-safe.
     /// </summary>
     public bool ExpectsWorkers => !masterLost.Task.IsCompleted && Control is not { IsStopping: true } && lost.Any;
 

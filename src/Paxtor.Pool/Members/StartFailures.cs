@@ -25,7 +25,9 @@ internal sealed class StartFailures
         }
     }
 
-    /// <summary>Returns a line for each host and reason, each after a line break. Empty if no start has failed.</summary>
+    /// <summary>
+    /// Returns a line for each host and reason, each after a line break. Empty if no start has failed.
+    /// </summary>
     public string Describe()
     {
         PoolStartFailure[] all;

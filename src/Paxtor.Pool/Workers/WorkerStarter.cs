@@ -56,8 +56,8 @@ internal sealed class WorkerStarter
     public SshTunnels Tunnels { get; }
 
     /// <summary>
-    /// Returns the timestamp at which a worker's start began. Null unless it is under way, and the shell on its host has
-    /// answered.
+    /// Returns the timestamp at which a worker's start began. Null unless it is under way, and the shell on its host
+    /// has answered.
     /// </summary>
     public long? AnsweredStart(string worker) =>
         underWay.TryGetValue(worker, out var start) && (start.Shell.Worker > 0 || start.Shell.Verdict.IsCompleted)

@@ -49,7 +49,9 @@ internal interface IJobResults
 {
     public const string Name = "paxtor.pool.results";
 
-    /// <summary>The number for a <see cref="BeginsAloneAsync"/> whose reply only shows that all before has arrived.</summary>
+    /// <summary>
+    /// The number for a <see cref="BeginsAloneAsync"/> whose reply only shows that all before has arrived.
+    /// </summary>
     public const long NoJob = 0;
 
     [ContractMethod("ended")]

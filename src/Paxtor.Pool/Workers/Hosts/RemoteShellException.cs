@@ -1,6 +1,8 @@
 namespace Paxtor.Pool.Workers;
 
-/// <summary>A remote shell has exited before its script had completed. The message has the cause and the remedy.</summary>
+/// <summary>
+/// A remote shell has exited before its script had completed. The message has the cause and the remedy.
+/// </summary>
 /// <param name="message">What the shell said, and what to do.</param>
 /// <param name="retryFor">See <see cref="PoolStartFailure.RetryFor"/>.</param>
 internal sealed class RemoteShellException(string message, TimeSpan retryFor) : PoolException(message)

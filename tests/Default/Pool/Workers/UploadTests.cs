@@ -5,7 +5,9 @@ using Paxtor.Workers;
 
 namespace Paxtor.Pool.Tests.Workers;
 
-/// <summary>The worker's program on its way to a host. The remote shell runs the command here, in another home.</summary>
+/// <summary>
+/// The worker's program on its way to a host. The remote shell runs the command here, in another home.
+/// </summary>
 [Trait("Run", "Full")]
 public sealed class UploadTests : IDisposable
 {
