@@ -97,7 +97,7 @@ internal sealed class PoolSuite : ISuite
 
         // Only on request, because it adds a network interface to this machine.
         if (options.Parts is not null && IsChosen("uplink"))
-            report.AddWithoutDisk(
+            report.AddWithOwnNetwork(
                 $"{Name}-uplink",
                 UplinkMeasures.Title,
                 await ListAsync(UplinkMeasures.RunAsync()),

@@ -12,7 +12,7 @@ namespace Paxtor.Bench.Pool;
 /// </summary>
 internal static class UplinkMeasures
 {
-    public const string Title = "Start of four workers on one host over 10 Mbit/s";
+    public const string Title = "Start of four workers on one host over 10 Mbit/s, with TLS";
 
     // From the range that RFC 2544 reserves for benchmarks.
     private const string Master = "198.18.0.1";

@@ -30,6 +30,10 @@ internal sealed class Report(BenchOptions options)
     public void AddWithoutDisk<T>(string name, string title, IReadOnlyList<T> rows, params Column<T>[] columns) =>
         Print(name, $"{title} ({Transport})", rows, columns);
 
+    /// <summary>Adds a table of a measurement that has a network of its own, which its title names.</summary>
+    public void AddWithOwnNetwork<T>(string name, string title, IReadOnlyList<T> rows, params Column<T>[] columns) =>
+        Print(name, title, rows, columns);
+
     public async Task WriteJsonAsync()
     {
         object all = new

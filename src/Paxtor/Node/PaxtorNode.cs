@@ -184,6 +184,9 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// <summary>The processes of a running node, for tests.</summary>
     internal ProcessRuntime ProcessRuntime => Runtime!.Processes;
 
+    /// <summary>The links of a running node to the processes of others.</summary>
+    internal Remoting Remoting => Runtime!.Services.Remoting!;
+
     /// <summary>The endpoint on which a running node listens. Null when it does not listen.</summary>
     internal System.Net.IPEndPoint? LocalEndPoint => Runtime!.Network.LocalEndPoint;
 

@@ -270,7 +270,7 @@ internal sealed partial class JobRunner : IAsyncDisposable
     }
 
     private void LeaveAfterWrite(JobTicket ticket) =>
-        Runtime.Remoting.AfterWrite(ticket.Request.Origin, () => Slots.Leave(ticket));
+        localMember.Node.Remoting.AfterWrite(ticket.Request.Origin, () => Slots.Leave(ticket));
 
     /// <summary>
     /// Reports a job that does not end. On a worker, the jobs that wait get its slots: they are the last ones there.

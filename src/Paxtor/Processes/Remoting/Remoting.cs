@@ -164,6 +164,12 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
             action();
     }
 
+    /// <summary>
+    /// Runs an action when the messages sent to a node so far are written to its socket, so that they no longer
+    /// wait in this process. It does not wait for a connection, for room in a full socket, or for their arrival.
+    /// </summary>
+    /// <param name="node">The node.</param>
+    /// <param name="action">Runs on the loop. It must be short, and must not throw.</param>
     public void AfterWrite(string node, Action action) =>
         Loop.Post(
             static s =>

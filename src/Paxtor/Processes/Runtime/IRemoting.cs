@@ -26,14 +26,6 @@ internal interface IRemoting
     /// </summary>
     ProcessEndpoint CreateEndpoint(string node, string name, CallOptions options);
 
-    /// <summary>
-    /// Runs an action when the messages sent to a node so far are written to its socket, so that they no longer
-    /// wait in this process. It does not wait for a connection, for room in a full socket, or for their arrival.
-    /// </summary>
-    /// <param name="node">The node.</param>
-    /// <param name="action">Runs on the loop. It must be short, and must not throw.</param>
-    void AfterWrite(string node, Action action);
-
     /// <summary>Starts a process on another node. See <see cref="IProcesses.StartAsync"/>.</summary>
     /// <param name="node">The node.</param>
     /// <param name="spec">The class and its start arguments.</param>
