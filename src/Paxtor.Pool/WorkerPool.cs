@@ -18,7 +18,7 @@ namespace Paxtor;
 /// <see cref="PoolOptions.MasterFailover"/> is set. This class is thread-safe.</para>
 /// <para>A lost worker is restarted under the same name for as long as the pool runs. The first restart is immediate.
 /// If it is lost again within a minute, the backoff doubles from 1 s to 4 s, or up to a minute while it cannot be
-/// started. A first start is retried only while ssh fails in a way that may pass, and then stays failed.</para>
+/// started. A first start is retried only after a transient failure of ssh, and for a limited time.</para>
 /// <para>A worker exits even if its jobs spin or block every thread, and its child processes are killed. A child that
 /// has left the worker's process group is found by the variable <c>PAXTOR_WORKER</c>, on Linux only. It survives if it
 /// has removed that variable, or is in <c>exec</c> during the last search.</para>

@@ -98,6 +98,7 @@ internal sealed class CodeCache
             bool isWritable = await TryUseAsync(app, wanted, cancellationToken).ConfigureAwait(false);
             // First, because old files may take the room that the new ones need.
             isWritable = isWritable && TryChange(DeleteOld);
+            OwnerOnly.CreateDirectory(Path.Combine(apps, app));
             await FillAsync(app, [.. wanted.DistinctBy(static f => f.Hash)], fetch, cancellationToken)
                 .ConfigureAwait(false);
             // Windows replaces no file that another worker reads or has loaded, so there they take turns.
@@ -138,8 +139,8 @@ internal sealed class CodeCache
     {
         using FileStream held = await cacheLock.ShareAsync(cancellationToken).ConfigureAwait(false);
         DateTime now = time.GetUtcNow().UtcDateTime;
-        OwnerOnly.CreateDirectory(Path.Combine(apps, app));
-        bool isWritable = TryChange(() => Directory.SetLastWriteTimeUtc(Path.Combine(apps, app), now));
+        string links = Path.Combine(apps, app);
+        bool isWritable = !Directory.Exists(links) || TryChange(() => Directory.SetLastWriteTimeUtc(links, now));
         foreach (string kept in wanted.Select(PathOf).Where(File.Exists))
             isWritable &= TryChange(() => File.SetLastWriteTimeUtc(kept, now));
         return isWritable;

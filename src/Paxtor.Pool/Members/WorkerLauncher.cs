@@ -98,7 +98,7 @@ internal sealed partial class WorkerLauncher(
         }
     }
 
-    /// <summary>Starts a worker, and tries again after a failure that may pass.</summary>
+    /// <summary>Starts a worker, and tries again after a failure that may be transient.</summary>
     private async Task<WorkerStart> StartProcessAsync(WorkerLocation location, CancellationToken cancellationToken)
     {
         using CancellationTokenSource until = CancellationTokenSource.CreateLinkedTokenSource(
@@ -106,15 +106,17 @@ internal sealed partial class WorkerLauncher(
             lifetime.Stopping
         );
         WorkerStart result = await AttemptAsync(location, until.Token).ConfigureAwait(false);
-        long failingSince = master.Time.GetTimestamp();
-        TimeSpan patience = TimeSpan.Zero;
+        long failingSince = 0;
+        SortedSet<TimeSpan> limits = [];
         for (int attempts = 1; attempts < MaxAttempts && !location.IsRestart; attempts++)
         {
             if (result.Failure is not { } failure || failure.RetryFor == TimeSpan.Zero)
                 break;
-            // A connection that broke may be followed by a network that is unreachable for a while.
-            patience = failure.RetryFor > patience ? failure.RetryFor : patience;
-            if (master.Time.GetElapsedTime(failingSince) >= patience)
+            // Each kind of failure is retried, and the longest limit holds: a connection that broke may be followed
+            // by a network that is unreachable for a while.
+            if (limits.Add(failure.RetryFor))
+                failingSince = master.Time.GetTimestamp();
+            if (master.Time.GetElapsedTime(failingSince) >= limits.Max)
                 break;
             TimeSpan pause;
             lock (random)

@@ -202,7 +202,7 @@ internal sealed class WorkerStarter
         stall ??=
             location.IsHere || shell?.Worker > 0
                 ? "the worker did not join the pool. Check its output and the host's load"
-                : $"{ShellOf(location.Settings).Name} ran no command. Check that the host's login scripts wait for nothing";
+                : $"{ShellOf(location.Settings).Name} ran no command. Check the host's login scripts";
         return $"It was not ready within {options.StartTimeout.TotalSeconds} s of its last progress: {stall}, or "
             + "raise PoolOptions.StartTimeout.";
     }

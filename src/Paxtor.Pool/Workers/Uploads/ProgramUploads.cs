@@ -95,8 +95,8 @@ internal sealed class ProgramUploads(PoolOptions options, CopyProgress copies)
                 {
                     [UploadScript.Unstored, var directory] => new PoolException(
                         $"The worker program could not be copied to {directory} on the host "
-                            + $"({string.Join(' ', shell.LastLines.TakeLast(3))}). The host needs tar. "
-                            + ShellScript.CacheRemedy
+                            + $"({string.Join(' ', shell.LastLines.TakeLast(3))}). "
+                            + (shell.LastLines.Any(LacksProgram) ? "Install it there." : ShellScript.CacheRemedy)
                     ),
                     _ => RemoteShellException.Of(
                         remote,
@@ -114,6 +114,8 @@ internal sealed class ProgramUploads(PoolOptions options, CopyProgress copies)
             }
         }
     }
+
+    private static bool LacksProgram(string line) => line.EndsWith("not found", StringComparison.Ordinal);
 
     /// <returns>The first message of the shell that is not about its progress.</returns>
     private async Task<string?> SendAsync(

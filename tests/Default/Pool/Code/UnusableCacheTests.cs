@@ -25,6 +25,7 @@ public sealed class UnusableCacheTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task FullDisk_IsExplained_LeavesNoPart_AndWorksOnceThereIsRoom()
     {
         await MountAsync("size=1m");
@@ -36,6 +37,7 @@ public sealed class UnusableCacheTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task DiskThatOldFilesFill_IsFreedBeforeTheFetch()
     {
         await MountAsync("size=1m");
@@ -45,6 +47,7 @@ public sealed class UnusableCacheTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task ReadOnlyDisk_ServesWhatItHas_AndExplainsTheRest()
     {
         await MountAsync("size=1m");

@@ -68,6 +68,15 @@ public sealed class UploadTests : IDisposable
     }
 
     [Fact]
+    public async Task HostWithoutTar_IsToldSo()
+    {
+        PoolHost host = Host("sh -c \"$(printf %s \"$2\" | sed 's/tar -x/notar -x/')\"");
+        await using WorkerPool pool = await WorkerPool.StartAsync(Options(host));
+
+        Assert.Matches(@"notar: .*not found.*\). Install it there.$", Assert.Single(pool.Report.Failures).Reason);
+    }
+
+    [Fact]
     public async Task DamagedCache_IsReplaced()
     {
         string damaged = Directory.CreateDirectory(Path.Combine(Cache, WorkerFiles.OfThisProcess().Hash)).FullName;

@@ -1,6 +1,7 @@
 namespace Paxtor.Transport.Tests;
 
 /// <summary>What a peer sends just before it crashes.</summary>
+[NeedsLinux("received data that stays readable after a reset")]
 public sealed class LastFrameTests
 {
     [Theory]
