@@ -89,22 +89,38 @@ internal sealed class NodeNames : INames
     }
 
     /// <summary>Finds the process of a name of one kind, or of either kind for null.</summary>
-    public async Task<Pid?> LookupAsync(LockKey key, NameRestart? restart, CancellationToken cancellationToken)
-    {
-        if (await HolderAsync(key, restart, cancellationToken).ConfigureAwait(OwnContext.IsCurrent) is not { } pid)
-            return null;
-        // The claim is removed when the process ends. But the claims of a failed node stay until its session ends.
-        NameService service = started!;
-        return
-            service.Runtime.Remoting is { } remoting && remoting.IsConnected(pid)
-            || await LivesAsync(service, pid, cancellationToken).ConfigureAwait(OwnContext.IsCurrent)
-            ? pid
-            : null;
-    }
+    public Task<Pid?> LookupAsync(LockKey key, NameRestart? restart, CancellationToken cancellationToken) =>
+        FindLivingAsync(
+            () => HolderAsync(key, restart, cancellationToken),
+            // The claim is removed when the process ends. But the claims of a failed node stay until its session ends.
+            async pid =>
+                started!.Runtime.Remoting is { } remoting && remoting.IsConnected(pid)
+                || await LivesAsync(started, pid, cancellationToken).ConfigureAwait(OwnContext.IsCurrent)
+        );
 
     public async Task<bool> IsAliveAsync(LockKey key, NameRestart? restart, CancellationToken cancellationToken) =>
-        await HolderAsync(key, restart, cancellationToken).ConfigureAwait(OwnContext.IsCurrent) is { } pid
-        && await LivesAsync(started!, pid, cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
+        await FindLivingAsync(
+                () => HolderAsync(key, restart, cancellationToken),
+                async pid => await LivesAsync(started!, pid, cancellationToken).ConfigureAwait(OwnContext.IsCurrent)
+            )
+            .ConfigureAwait(OwnContext.IsCurrent)
+            is not null;
+
+    /// <summary>
+    /// Returns the holder of a name if it lives. One that does not may have just handed the name over.
+    /// </summary>
+    internal static async Task<Pid?> FindLivingAsync(Func<Task<Pid?>> readHolder, Func<Pid, Task<bool>> lives)
+    {
+        Pid? dead = null;
+        while (await readHolder().ConfigureAwait(OwnContext.IsCurrent) is { } holder && holder != dead)
+        {
+            if (await lives(holder).ConfigureAwait(OwnContext.IsCurrent))
+                return holder;
+            dead = holder;
+        }
+
+        return null;
+    }
 
     /// <summary>Finds the process for which a name is claimed, even if its node has failed.</summary>
     public async Task<Pid?> HolderAsync(LockKey key, NameRestart? restart, CancellationToken cancellationToken)
