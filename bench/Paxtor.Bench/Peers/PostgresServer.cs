@@ -13,6 +13,10 @@ internal sealed class PostgresServer : IAsyncDisposable
 
     /// <summary>The most connections. Enough for 256 callers that wait for locks, in each of two processes.</summary>
     public const int Connections = 600;
+
+    /// <summary>The files of the log, of 16 MB each: the default of <c>max_wal_size</c>.</summary>
+    private const int LogFiles = 64;
+
     private static readonly TimeSpan ReadyTimeout = TimeSpan.FromSeconds(60);
     private readonly string folder = Directory.CreateTempSubdirectory("paxtor-bench-").FullName;
     private readonly string port = FreePorts.Find(1)[0].ToString(CultureInfo.InvariantCulture);
@@ -63,21 +67,7 @@ internal sealed class PostgresServer : IAsyncDisposable
     }
 
     /// <summary>Runs an SQL script.</summary>
-    public Task RunScriptAsync(string file) =>
-        RunAsync(
-            Path.Combine(programs, "psql"),
-            "-h",
-            "127.0.0.1",
-            "-p",
-            port,
-            "-U",
-            User,
-            "-v",
-            "ON_ERROR_STOP=1",
-            "-q",
-            "-f",
-            file
-        );
+    public Task RunScriptAsync(string file) => RunClientAsync("-f", file);
 
     public async ValueTask DisposeAsync()
     {
@@ -96,7 +86,35 @@ internal sealed class PostgresServer : IAsyncDisposable
             await RunAsync("chown", User, folder);
         await RunAsync(AsUser("initdb", "-D", folder, "-U", User, "-A", "trust", "-E", "UTF8", "--no-sync"));
         await ServeAsync();
+        await CreateLogFilesAsync();
     }
+
+    /// <summary>
+    /// A server that has been in use recycles the files of its log. A new one would create each of them during the
+    /// measurement, while all commits wait.
+    /// </summary>
+    private Task CreateLogFilesAsync() =>
+        RunClientAsync(
+            "-c",
+            $"SELECT pg_logical_emit_message(false, '', ''), pg_switch_wal() FROM generate_series(1, {LogFiles})",
+            "-c",
+            "CHECKPOINT"
+        );
+
+    private Task RunClientAsync(params string[] arguments) =>
+        RunAsync([
+            Path.Combine(programs, "psql"),
+            "-h",
+            "127.0.0.1",
+            "-p",
+            port,
+            "-U",
+            User,
+            "-v",
+            "ON_ERROR_STOP=1",
+            "-q",
+            .. arguments,
+        ]);
 
     private async Task ServeAsync()
     {
@@ -111,7 +129,9 @@ internal sealed class PostgresServer : IAsyncDisposable
             "-c",
             "unix_socket_directories=",
             "-c",
-            $"max_connections={Connections.ToString(CultureInfo.InvariantCulture)}"
+            $"max_connections={Connections.ToString(CultureInfo.InvariantCulture)}",
+            "-c",
+            $"min_wal_size={(16 * LogFiles).ToString(CultureInfo.InvariantCulture)}MB"
         );
         process = ChildProcess.StartQuiet(command[0], command[1..]);
         using CancellationTokenSource limit = new(ReadyTimeout);

@@ -53,6 +53,7 @@ internal sealed class QueueMeasures(QueueSystem system, QueueStore store, QueueP
             $"drain {PaxtorQueue.Keys} keys with a limit of {PaxtorQueue.LimitPerKey}, jobs/s",
             rounds.Select(static r => r.PerSecond)
         );
+        Add("enqueue and run at once with keys, jobs/s", await FlowForAsync(AllRounds, withKeys: true));
     }
 
     public async Task FlowAsync() => Add(QueueRow.Flow, await FlowForAsync(AllRounds));
@@ -71,17 +72,25 @@ internal sealed class QueueMeasures(QueueSystem system, QueueStore store, QueueP
     {
         AddP99(QueueRow.IdleLock, await queue.MeasureLocksAsync(AllRounds));
         AddP99($"lock beside {SteadyRate} jobs/s, p99 ms", await LocksBesideFlowAsync(AllRounds, SteadyRate));
-        AddP99(QueueRow.BusyLock, await LocksBesideFlowAsync(AllRounds));
+        Latencies busy = await LocksBesideFlowAsync(AllRounds);
+        Add("lock beside a busy queue, p50 ms", busy.At(0.5) / 1e3);
+        AddP99(QueueRow.BusyLock, busy);
     }
 
-    public async Task TransactionAsync()
+    public async Task TransactionAsync(bool withKeys)
     {
+        await store.VacuumAsync();
         await using IAsyncDisposable transaction = await store.OpenTransactionAsync();
         Stopwatch open = Stopwatch.StartNew();
         while (open.Elapsed < options.Hold)
-            await FlowForAsync(AllRounds);
-        Add("enqueue and run beside an open transaction, jobs/s", await FlowForAsync(AllRounds));
-        AddP99(QueueRow.TransactionLock, await LocksBesideFlowAsync(AllRounds));
+            await FlowForAsync(AllRounds, withKeys);
+
+        string what = $"enqueue and run{(withKeys ? " with keys" : "")} beside an open transaction";
+        (long jobs, long pages) = (queue.Enqueued, await store.CountPagesReadAsync());
+        Add($"{what}, jobs/s", await FlowForAsync(AllRounds, withKeys));
+        Add($"{what}, pages read/job", (double)(await store.CountPagesReadAsync() - pages) / (queue.Enqueued - jobs));
+        if (!withKeys)
+            AddP99(QueueRow.TransactionLock, await LocksBesideFlowAsync(AllRounds));
     }
 
     public async Task BacklogAsync()
@@ -174,11 +183,11 @@ internal sealed class QueueMeasures(QueueSystem system, QueueStore store, QueueP
     }
 
     /// <summary>Enqueues while the workers run. Returns jobs/s from the first enqueue to the last job.</summary>
-    private async Task<double> FlowForAsync(TimeSpan time)
+    private async Task<double> FlowForAsync(TimeSpan time, bool withKeys = false)
     {
         long before = queue.Enqueued;
         long begun = Stopwatch.GetTimestamp();
-        await EnqueueForAsync(time);
+        await EnqueueForAsync(time, withKeys: withKeys);
         JobProgress after = await queue.FinishAsync();
         return (after.Ran - before) / Stopwatch.GetElapsedTime(begun, after.LastRunAt).TotalSeconds;
     }
@@ -191,13 +200,14 @@ internal sealed class QueueMeasures(QueueSystem system, QueueStore store, QueueP
         return await locks;
     }
 
-    private Task EnqueueForAsync(TimeSpan time, int? rate = null) =>
+    private Task EnqueueForAsync(TimeSpan time, int? rate = null, bool withKeys = false) =>
         queue.EnqueueAsync(
             new QueueRequest(QueueCommand.Enqueue)
             {
                 Time = time,
                 Callers = Enqueuers,
                 Rate = rate,
+                WithKeys = withKeys,
             }
         );
 

@@ -52,6 +52,17 @@ internal sealed class QueueStore(Target target, IAsyncDisposable servers) : IAsy
         await vacuum.ExecuteNonQueryAsync();
     }
 
+    /// <summary>Returns how many pages PostgreSQL has read, up to about a second ago.</summary>
+    public async Task<long> CountPagesReadAsync()
+    {
+        await using NpgsqlConnection connection = await ConnectAsync();
+        await using NpgsqlCommand count = new(
+            "SELECT blks_hit + blks_read FROM pg_stat_database WHERE datname = current_database()",
+            connection
+        );
+        return (long)(await count.ExecuteScalarAsync())!;
+    }
+
     /// <summary>Begins a transaction that keeps PostgreSQL from removing dead rows until it is disposed.</summary>
     public async Task<IAsyncDisposable> OpenTransactionAsync()
     {

@@ -6,7 +6,8 @@ namespace Paxtor.Bench.Queues;
 
 /// <summary>
 /// Measures job queues with empty handlers, one system after the other, since idle ones poll. The parts
-/// <c>transaction</c> and <c>backlog</c>, and the system <c>paxtor-etcd</c>, run only if they are named.
+/// <c>transaction</c>, <c>transaction-keys</c> and <c>backlog</c>, and the system <c>paxtor-etcd</c>, run only if they
+/// are named.
 /// </summary>
 internal sealed class QueueSuite : ISuite
 {
@@ -21,7 +22,8 @@ internal sealed class QueueSuite : ISuite
         new("latency", static _ => true, static m => m.LatencyAsync()),
         new("keys", static s => !s.IsPeer, static m => m.KeysAsync()),
         new("locks", static s => !s.IsPeer, static m => m.LocksAsync()),
-        new("transaction", static s => s == QueueSystem.Postgres, static m => m.TransactionAsync()),
+        new("transaction", static s => s == QueueSystem.Postgres, static m => m.TransactionAsync(withKeys: false)),
+        new("transaction-keys", static s => s == QueueSystem.Postgres, static m => m.TransactionAsync(withKeys: true)),
         new("backlog", static s => s == QueueSystem.Postgres || s == QueueSystem.Etcd, static m => m.BacklogAsync()),
     ];
 
@@ -53,12 +55,12 @@ internal sealed class QueueSuite : ISuite
         if (IsChosen("backlog", options) && IsChosen(QueueSystem.Etcd, options) && options.Backlog > MaxEtcdBacklog)
             throw new UsageException($"A queue on etcd holds fewer jobs: add --backlog {MaxEtcdBacklog}.");
         RequirePart("--backlog", "backlog");
-        RequirePart("--hold", "transaction");
+        RequirePart("--hold", "transaction", "transaction-keys");
 
-        void RequirePart(string option, string part)
+        void RequirePart(string option, params string[] parts)
         {
-            if (options.Given.Contains(option) && !IsChosen(part, options))
-                throw new UsageException($"{option} needs --parts {part}.");
+            if (options.Given.Contains(option) && !parts.Any(part => IsChosen(part, options)))
+                throw new UsageException($"{option} needs --parts {string.Join(" or ", parts)}.");
         }
     }
 
