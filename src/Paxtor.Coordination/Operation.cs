@@ -79,6 +79,15 @@ public readonly record struct Operation
     /// <summary>Get: the caller uses only the keys, so an engine may return empty values.</summary>
     internal bool IgnoresValues { get; init; }
 
+    /// <summary>
+    /// Get of a whole range of a few small keys: no two of them share so many first bytes; 0 if that is unknown. An
+    /// engine can then pass over the deleted keys that share them with a later one.
+    /// </summary>
+    internal int UniquePrefixBytes { get; init; }
+
+    /// <summary>Put: nobody reads or compares the key, so an engine may tell the watches without storing it.</summary>
+    internal bool IsOnlyWatched { get; init; }
+
     /// <summary>Creates an operation that reads a range of keys.</summary>
     /// <param name="range">The keys.</param>
     /// <param name="sortBy">The property to sort by. The order of ties is undefined.</param>

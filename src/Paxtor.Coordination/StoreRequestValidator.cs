@@ -9,6 +9,8 @@ namespace Paxtor.Coordination;
 /// </remarks>
 public static class StoreRequestValidator
 {
+    private const int MaxPairwiseOperations = 16;
+
     /// <summary>Validates a transaction.</summary>
     /// <param name="transaction">The transaction.</param>
     /// <param name="limits">The limits of the store.</param>
@@ -101,12 +103,12 @@ public static class StoreRequestValidator
             _ => null,
         };
 
-    /// <summary>
-    /// Refuses a key that is put twice, or put and deleted, as etcd does. Compares each put with each write, without a
-    /// set: most transactions write one key, and none may have many operations.
-    /// </summary>
+    /// <summary>Refuses a key that is put twice, or put and deleted, as etcd does.</summary>
     private static string? ValidatePuts(ReadOnlySpan<Operation> operations)
     {
+        // Most transactions write a few keys, and are not worth a set.
+        if (operations.Length > MaxPairwiseOperations && WritesDistinctKeys(operations))
+            return null;
         for (int i = 0; i < operations.Length; i++)
         {
             if (operations[i].Kind != OperationKind.Put)
@@ -123,6 +125,21 @@ public static class StoreRequestValidator
         }
 
         return null;
+    }
+
+    private static bool WritesDistinctKeys(ReadOnlySpan<Operation> operations)
+    {
+        HashSet<StoreKey> written = new(operations.Length);
+        foreach (ref readonly Operation operation in operations)
+        {
+            if (
+                operation.Kind != OperationKind.Get
+                && !(operation.Range.IsSingle && written.Add(operation.Range.Start))
+            )
+                return false;
+        }
+
+        return true;
     }
 
     private static int BytesOf(KeyRange range) => range.Start.Length + range.End.Length;

@@ -42,6 +42,9 @@ public sealed record Transaction(Compare[] Compares, Operation[] Then, Operation
     /// <summary>Whether it releases a lock that has passed on within the node, so no other node waits for it.</summary>
     internal bool IsPassedOn { get; init; }
 
+    /// <summary>Whether it only reads, and needs no order with the node's requests that are under way.</summary>
+    internal bool MayOvertake { get; init; }
+
     /// <summary>Creates a transaction without conditions.</summary>
     /// <param name="operations">The operations, in order.</param>
     public static Transaction Of(params Operation[] operations) => new([], operations, []);

@@ -13,7 +13,7 @@ internal enum HeartbeatCall
 
 /// <summary>
 /// Shares a connection between renewals and polls. Neither takes the cluster's lock, so they do not wait behind the
-/// batches. On the loop.
+/// batches that write. If a batch of reads has the other connection, they get the first that is idle. On the loop.
 /// </summary>
 internal sealed class Heartbeat(StoreConnection connection, LeaseRenewer renewer, Poller poller)
 {

@@ -68,13 +68,11 @@ public static class PostgreSqlEngineScript
     }
 
     /// <summary>Returns a file of SQL, for a schema whose name is checked.</summary>
-    internal static string Read(string name, string schema)
-    {
-        using StreamReader file = new(typeof(PostgreSqlEngineScript).Assembly.GetManifestResourceStream(name)!);
-        return file.ReadToEnd()
+    internal static string Read(string name, string schema) =>
+        ReadFile(name)
+            .Replace("{commit.sql}", ReadFile("commit.sql").TrimEnd(), StringComparison.Ordinal)
             .Replace("{queue}", Queue, StringComparison.Ordinal)
             .Replace("{schema}", Statements.Quote(schema), StringComparison.Ordinal);
-    }
 
     /// <summary>Returns why a name cannot be the schema, as the end of a sentence; or null.</summary>
     /// <remarks>The name stands inside the quoted bodies of routines, where quoting it would not be enough.</remarks>
@@ -84,4 +82,10 @@ public static class PostgreSqlEngineScript
             ? $"must have 1 to {MaxNameBytes} letters, digits, '_' or '-'."
         : schema.StartsWith("pg_", StringComparison.Ordinal) ? "must not begin with 'pg_', which PostgreSQL reserves."
         : null;
+
+    private static string ReadFile(string name)
+    {
+        using StreamReader file = new(typeof(PostgreSqlEngineScript).Assembly.GetManifestResourceStream(name)!);
+        return file.ReadToEnd();
+    }
 }

@@ -25,6 +25,9 @@ internal sealed class PostgreSqlStore : ICoordinationStore, IStoreStatus, IStore
     private readonly StoreConnection heartbeatConnection;
     private readonly ServerHealth health;
     private readonly BatchSender batches;
+
+    /// <summary>Sends what <see cref="Transaction.MayOvertake"/>, which then never holds the cluster's lock.</summary>
+    private readonly BatchSender reads;
     private readonly ObservedLeases leases;
     private readonly LeaseRenewer renewer;
     private readonly LeaseClient leaseClient;
@@ -51,9 +54,11 @@ internal sealed class PostgreSqlStore : ICoordinationStore, IStoreStatus, IStore
 
         poller = new Poller(loop, OnPolled);
         renewer = new LeaseRenewer(loop, heartbeatConnection, poller.OnRenewed);
-        // Before the batch sender adds its hook, so that a renewal goes first when only one connection works.
+        // Before the batches, so that a renewal gets the first connection that is idle.
         loop.AtEndOfTurn(new Heartbeat(heartbeatConnection, renewer, poller).SendIfReady);
         batches = new BatchSender(loop, commitConnection, OnCommitted);
+        reads = new BatchSender(loop, heartbeatConnection, OnCommitted);
+        loop.AtEndOfTurn(SendBatches);
 
         leases = new ObservedLeases(loop.Time);
         leaseClient = new LeaseClient(loop, batches, renewer, leases, connector, logger);
@@ -69,7 +74,7 @@ internal sealed class PostgreSqlStore : ICoordinationStore, IStoreStatus, IStore
         );
     }
 
-    public static StoreLimits RequestLimits { get; } = new();
+    public static StoreLimits RequestLimits { get; } = new() { MaxOperations = 256, RewritesPerKey = 16 };
 
     public OperatorSql Operator => new(settings);
 
@@ -117,7 +122,7 @@ internal sealed class PostgreSqlStore : ICoordinationStore, IStoreStatus, IStore
         if (refusal is not null)
             return ValueTask.FromException<TransactionResult>(new InvalidStoreRequestException(refusal));
         TransactionRequest request = new(Loop, transaction);
-        batches.Add(request);
+        (transaction.MayOvertake ? reads : batches).Add(request);
         return request.Task;
     }
 
@@ -194,6 +199,7 @@ internal sealed class PostgreSqlStore : ICoordinationStore, IStoreStatus, IStore
         commitConnection.Dispose();
         heartbeatConnection.Dispose();
         batches.Dispose();
+        reads.Dispose();
         renewer.Dispose();
         poller.Dispose();
         expiry.Dispose();
@@ -209,6 +215,14 @@ internal sealed class PostgreSqlStore : ICoordinationStore, IStoreStatus, IStore
             TakeSpare = () => listener.TakeSpare(),
             AfterEachCall = AfterEachCall,
         };
+
+    /// <summary>The older request goes first, or either sender could keep the only idle connection to itself.</summary>
+    private void SendBatches()
+    {
+        bool areReadsOlder = reads.NextDeadline <= batches.NextDeadline;
+        (areReadsOlder ? reads : batches).SendIfReady();
+        (areReadsOlder ? batches : reads).SendIfReady();
+    }
 
     private void AfterEachCall(StoreConnection connection, CallFailure? failure)
     {

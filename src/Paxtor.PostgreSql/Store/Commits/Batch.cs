@@ -68,8 +68,26 @@ internal sealed class Batch
     /// <summary>The <see cref="QueueFloors">floor</see> of each step, as the routine takes it. May be empty.</summary>
     public List<long> Floors { get; } = [];
 
-    /// <summary>Returns the arguments of the steps, and then those that earlier releases' routines ignore.</summary>
-    public List<long> AllArgs() => [.. Args, MayDeferFlush ? -1 : FlushedRevision, .. Floors];
+    /// <summary>The steps that have a <see cref="Shortcut"/>.</summary>
+    public Dictionary<int, (Shortcut Kind, int Reach)> Shortcuts { get; } = [];
+
+    /// <summary>Returns the arguments of the steps, and then the sections that <c>commit.sql</c> describes.</summary>
+    public List<long> AllArgs()
+    {
+        List<long> all = [.. Args, MayDeferFlush ? -1 : FlushedRevision, .. Floors];
+        if (Shortcuts.Count == 0)
+            return all;
+
+        all.AddRange(Enumerable.Repeat(0L, (3 * Count) - Floors.Count));
+        int shortcutsAt = all.Count - (2 * Count);
+        foreach ((int step, (Shortcut kind, int reach)) in Shortcuts)
+        {
+            all[shortcutsAt + step] = (int)kind;
+            all[shortcutsAt + Count + step] = reach;
+        }
+
+        return all;
+    }
 
     /// <summary>Lets the steps that read or leave a lock's queue begin at its floor. After the last step.</summary>
     public void UseFloors(QueueFloors known)

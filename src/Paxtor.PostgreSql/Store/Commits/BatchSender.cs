@@ -42,8 +42,10 @@ internal sealed class BatchSender : IDisposable
         writeFailures = new WriteFailures(loop.Time);
         onBatchEnded = OnBatchEnded;
         delayTimer = loop.CreateTimer(static _ => { }, null);
-        loop.AtEndOfTurn(SendIfReady);
     }
+
+    /// <summary>The deadline of its oldest request.</summary>
+    public long NextDeadline => requests.Count > 0 ? requests[0].Deadline : long.MaxValue;
 
     public void Add(BatchRequest request)
     {
@@ -61,7 +63,8 @@ internal sealed class BatchSender : IDisposable
         requests.Dispose();
     }
 
-    private void SendIfReady()
+    /// <summary>Called at the end of each turn of the loop.</summary>
+    public void SendIfReady()
     {
         if (requests.Count == 0 || requests.InFlight > 0)
             return;
@@ -85,6 +88,7 @@ internal sealed class BatchSender : IDisposable
         requests.InFlight = Fill(batch);
         batch.MayDeferFlush = AreAllReleases(requests.InFlight);
         batch.UseFloors(floors);
+        StepSets.Mark(batch);
         sent = batch;
         sentAt = loop.Time.GetTimestamp();
         idle.Send((routines, known) => routines.Commit(batch, known), onBatchEnded);

@@ -1,6 +1,6 @@
 namespace Paxtor.PostgreSql;
 
-/// <summary>What a step of <c>paxtor_commit</c> does. The numbers are those of <c>schema.sql</c>.</summary>
+/// <summary>What a step of <c>paxtor_commit</c> does. <c>commit.sql</c> has the same list of names.</summary>
 /// <remarks>
 /// A condition that fails sets its number to 1 and jumps. <see cref="Holds"/>, <see cref="GetRange"/>, <see
 /// cref="Put"/> and <see cref="DeleteRange"/> could do everything; the other kinds are faster forms of them.

@@ -13,6 +13,9 @@ internal sealed class TransactionRequest(EventLoop loop, Transaction transaction
     /// <summary>Greater than any value, and small enough to share a mode with the sort order.</summary>
     private const int OmitsNothing = 1 << 26;
 
+    /// <summary>The mode of a <see cref="StepKind.GetRange"/> in key order that omits nothing.</summary>
+    public const int WholeInKeyOrder = OmitsNothing << 4;
+
     private readonly LoopCompletion<TransactionResult> done = new(loop);
 
     /// <summary>The first step of the else branch; -1 unless it was added as general steps.</summary>
@@ -184,7 +187,10 @@ internal sealed class TransactionRequest(EventLoop loop, Transaction transaction
         {
             int omit = get.OmitValuesOver is > 0 and < OmitsNothing ? get.OmitValuesOver : OmitsNothing;
             int mode = (int)get.SortBy | (get.Descending ? 8 : 0) | (omit << 4);
-            batch.AddRange(StepKind.GetRange, get.Range, mode, get.Limit, upTo);
+            int step = batch.AddRange(StepKind.GetRange, get.Range, mode, get.Limit, upTo);
+            bool readsAll = mode == WholeInKeyOrder && get.Limit == 0 && get.MaxCreateRevision == 0;
+            if (readsAll && get.UniquePrefixBytes > 0)
+                batch.Shortcuts[step] = (Shortcut.GetLastOfGroups, get.UniquePrefixBytes);
         }
     }
 
@@ -209,7 +215,9 @@ internal sealed class TransactionRequest(EventLoop loop, Transaction transaction
 
         bool canInsert = key.Length <= Batch.IndexedKeyBytes && IsAbsent(key, knownTrue);
         StepKind kind = canInsert ? StepKind.Insert : StepKind.Put;
-        batch.Add(kind, (int)group, arg: write.Lease.Value, key: key, value: Batch.ArrayOf(write.Value));
+        int step = batch.Add(kind, (int)group, arg: write.Lease.Value, key: key, value: Batch.ArrayOf(write.Value));
+        if (write.IsOnlyWatched && group != KeyGroups.None)
+            batch.Shortcuts[step] = (Shortcut.Announce, Reach: 0);
     }
 
     private static bool IsAbsent(byte[] key, Compare[] knownTrue)

@@ -3,7 +3,7 @@ using Paxtor.Foundation.Loop;
 
 namespace Paxtor.PostgreSql;
 
-/// <summary>The result of a <see cref="StepKind.Grant"/>. The numbers are those of <c>schema.sql</c>.</summary>
+/// <summary>The result of a <see cref="StepKind.Grant"/>. The numbers are those of <c>commit.sql</c>.</summary>
 internal enum GrantOutcome
 {
     Exists = 0,

@@ -8,6 +8,9 @@ internal sealed partial class SchemaSetup(NpgsqlConnection connection, EngineSet
 {
     private const int TimeoutSeconds = 30;
 
+    /// <summary>The version of the routines and indexes, as <c>paxtor_holds</c> reports it.</summary>
+    private const int Version = 2;
+
     /// <summary>Indexing a table of this size holds up the cluster's writes for well under a second.</summary>
     private const int MaxIndexedMebibytes = 64;
 
@@ -19,10 +22,10 @@ internal sealed partial class SchemaSetup(NpgsqlConnection connection, EngineSet
         try
         {
             string schema = Statements.Quote(settings.Schema);
-            // The older routine takes this for a comparison that fails.
+            // An older routine takes this for a comparison that fails.
             object? isCurrent = connection.Run(
                 TimeoutSeconds,
-                $"SELECT {schema}.paxtor_holds(0, NULL, NULL, -2, 0, 1, NULL)"
+                $"SELECT {schema}.paxtor_holds(0, NULL, NULL, -3, 0, {Version}, NULL)"
             );
             if (isCurrent is true)
                 return;

@@ -41,6 +41,21 @@ public sealed class StoreRequestValidatorTests
     }
 
     [Fact]
+    public void Transaction_WithManyWrites_HasTheSameRules()
+    {
+        Operation[] many = [.. Enumerable.Range(0, 50).Select(static i => Operation.Put(A.Append($"{i}"), default))];
+        StoreKey last = many[^1].Range.Start;
+        Assert.Null(ErrorWith(Operation.Get(last), Operation.Delete(B)));
+        Assert.Null(ErrorWith(Operation.Delete(B), Operation.Delete(B)));
+        Assert.Contains("put twice", ErrorWith(Operation.Put(last, default)), StringComparison.Ordinal);
+        Assert.Contains("put and deleted", ErrorWith(Operation.Delete(last)), StringComparison.Ordinal);
+        Assert.Contains("put and deleted", ErrorWith(Operation.Delete(KeyRange.Prefix(A))), StringComparison.Ordinal);
+
+        string? ErrorWith(params Operation[] more) =>
+            StoreRequestValidator.Validate(Transaction.Of([.. many, .. more]), new StoreLimits());
+    }
+
+    [Fact]
     public void Check_AllocatesNothing_AsEachLockPaysForIt()
     {
         Transaction transaction = new(

@@ -1,0 +1,23 @@
+namespace Paxtor.PostgreSql;
+
+/// <summary>A faster way to run a step. <c>commit.sql</c> has the same list of names.</summary>
+/// <remarks>
+/// The routines of earlier releases ignore it, and a restore can bring those back at any time. So the steps must be
+/// right without it.
+/// </remarks>
+internal enum Shortcut
+{
+    None,
+
+    // The StepSets. Their reach is the number of their last step.
+    CompareAll,
+    GetAll,
+    PutAll,
+    DeleteAll,
+
+    /// <summary>For a get with <see cref="Coordination.Operation.UniquePrefixBytes"/>, which are its reach.</summary>
+    GetLastOfGroups,
+
+    /// <summary>For a put that <see cref="Coordination.Operation.IsOnlyWatched"/>.</summary>
+    Announce,
+}
