@@ -10,7 +10,7 @@ internal sealed class QueueBatch(QueueStore queue, Session session, BatchReads r
     private readonly ChangeResult[] results = new ChangeResult[changes.Length];
     private readonly HashSet<StoreKey> receipts = [];
     private QueueSignal signal = QueueSignal.None;
-    private (StoreKey Key, QueueCounts Counts) counter;
+    private QueueCounter? counter;
     private bool readsHead;
     private bool replacesLimit;
 
@@ -58,27 +58,32 @@ internal sealed class QueueBatch(QueueStore queue, Session session, BatchReads r
         readsHead = writesQueue || headRevision == 0 || edit.Growth.Size > 0;
     }
 
-    /// <param name="counterKey">The counter to which it adds its changes of the queue's counts.</param>
-    /// <param name="commitNumber">The put by which the writer can recognize this commit.</param>
-    public Transaction ToTransaction(StoreKey counterKey, Operation commitNumber)
+    /// <param name="stored">The counter to which it adds its changes of the queue's counts.</param>
+    /// <param name="stamp">The operations by which the writer can recognize this commit.</param>
+    public Transaction ToTransaction(QueueCounter stored, Operation[] stamp)
     {
-        (QueueCounts counts, long revision) = queue.Head.GetCounter(counterKey);
-        counter = (counterKey, counts + edit.Growth);
-        List<Operation> operations =
-        [
-            .. edit.Operations,
-            Operation.Put(counterKey, counter.Counts.Encode()),
-            commitNumber,
-        ];
+        List<Operation> writes = [.. edit.Operations, .. stamp];
+        counter = stored.Add(edit.Growth, queue.Store.Limits, writes);
+        // PostgreSQL runs neighbours of one kind with one statement.
+        List<Operation> operations = [.. writes.OrderBy(static write => write.Kind)];
+        IEnumerable<Compare> conditions = edit
+            .Conditions.Append(stored.IsUnchanged)
+            .OrderBy(static condition => !condition.Range.IsSingle);
+
         // The lease tells this node's watch that the signal is its own, and keeps the key out of backups.
         if (signal != QueueSignal.None)
-            operations.Add(Operation.Put(queue.Keys.Signal, signal.Encode(), session.Lease));
+            operations.Add(
+                Operation.Put(queue.Keys.Signal, signal.Encode(), session.Lease) with
+                {
+                    IsOnlyWatched = true,
+                }
+            );
         if (readsHead)
-            operations.AddRange(QueueHead.Reads(queue.Keys));
+            operations.AddRange(queue.Head.Reads);
         return new Transaction(
-            [session.Fence.Compare, Compare.ModIs(counterKey, revision), .. edit.Conditions],
+            [session.Fence.Compare, .. conditions],
             [.. operations],
-            [.. session.ReadKey, .. QueueHead.Reads(queue.Keys)]
+            [.. session.ReadKey, .. queue.Head.Reads]
         );
     }
 
@@ -92,7 +97,7 @@ internal sealed class QueueBatch(QueueStore queue, Session session, BatchReads r
         if (readsHead && response is not null)
             queue.Head.Update(response);
         else if (Writes)
-            queue.Head.SetCounter(counter.Key, counter.Counts, revision);
+            queue.Head.SetCounter(counter! with { Revision = revision });
 
         for (int i = 0; i < changes.Length; i++)
         {

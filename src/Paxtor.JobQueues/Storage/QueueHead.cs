@@ -3,9 +3,9 @@ using Paxtor.Coordination;
 namespace Paxtor.JobQueues;
 
 /// <summary>A queue's record and counts, as this node has last seen them. Commits compare what they rely on.</summary>
-internal sealed class QueueHead
+internal sealed class QueueHead(QueueKeys keys)
 {
-    private readonly Dictionary<StoreKey, (QueueCounts Counts, long Revision)> counters = [];
+    private readonly Dictionary<StoreKey, QueueCounter> counters = [];
 
     /// <summary>The mod revision of the queue's record; 0 if it has none.</summary>
     public long Revision { get; private set; }
@@ -21,8 +21,14 @@ internal sealed class QueueHead
     public QueueCounts Total { get; private set; }
 
     /// <summary>The operations with which a transaction for <see cref="Update"/> ends.</summary>
-    public static Operation[] Reads(QueueKeys keys) =>
-        [Operation.Get(keys.Queue), Operation.Get(KeyRange.Prefix(keys.Counts))];
+    public Operation[] Reads { get; } =
+    [
+        Operation.Get(keys.Queue),
+        Operation.Get(KeyRange.Prefix(keys.Counts)) with
+        {
+            UniquePrefixBytes = QueueCounter.NameBytes(keys),
+        },
+    ];
 
     public void Update(TransactionResult read)
     {
@@ -35,16 +41,16 @@ internal sealed class QueueHead
         counters.Clear();
         Total = default;
         foreach (KeyValue counter in read.Results[^1].Items)
-            SetCounter(counter.Key, QueueCounts.Decode(counter.Value.Span), counter.ModRevision);
+            SetCounter(QueueCounter.Read(counter, keys));
         if (IsPaused && !wasPaused)
             OnPaused?.Invoke();
     }
 
-    public (QueueCounts Counts, long Revision) GetCounter(StoreKey key) => counters.GetValueOrDefault(key);
+    public QueueCounter GetCounter(StoreKey name) => counters.GetValueOrDefault(name) ?? new QueueCounter(name);
 
-    public void SetCounter(StoreKey key, QueueCounts counts, long revision)
+    public void SetCounter(QueueCounter counter)
     {
-        Total += counts - GetCounter(key).Counts;
-        counters[key] = (counts, revision);
+        Total += counter.Counts - GetCounter(counter.Name).Counts;
+        counters[counter.Name] = counter;
     }
 }

@@ -31,7 +31,7 @@ internal sealed class QueueStore(string name, NodeServices node, ILogger log)
     /// <summary>Milliseconds since 1970.</summary>
     public long Now => Loop.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
-    public QueueHead Head { get; } = new();
+    public QueueHead Head => field ??= new QueueHead(Keys);
 
     public OlderNodes OlderNodes => field ??= new OlderNodes(this);
 
@@ -56,7 +56,8 @@ internal sealed class QueueStore(string name, NodeServices node, ILogger log)
             IgnoresCount = true,
         };
 
-    public ValueTask<TransactionResult> ReadAsync(params Operation[] gets) => Store.CommitAsync(Transaction.Of(gets));
+    public ValueTask<TransactionResult> ReadAsync(params Operation[] gets) =>
+        Store.CommitAsync(new Transaction([], gets, []) { MayOvertake = true });
 
     /// <summary>Reads any number of keys or ranges in one round trip, but not at one revision.</summary>
     public async ValueTask<List<(KeyValue[] Items, long Revision)>> ReadEachAsync(IEnumerable<Operation> gets)
@@ -80,7 +81,7 @@ internal sealed class QueueStore(string name, NodeServices node, ILogger log)
         return [.. ids.Zip(records, (id, record) => Decode(id, record.Items.FirstOrDefault()))];
     }
 
-    public async ValueTask ReadHeadAsync() => Head.Update(await ReadAsync(QueueHead.Reads(Keys)).ConfigureAwait(false));
+    public async ValueTask ReadHeadAsync() => Head.Update(await ReadAsync(Head.Reads).ConfigureAwait(false));
 
     public void OnLimitReplaced() =>
         keepLimitUntil = Loop.Time.GetTimestamp() + Loop.Time.ToTimestamp(TimeSpan.FromSeconds(15));

@@ -18,18 +18,25 @@ internal sealed record QueueSummary(
 {
     public bool HasOlderWorkers { get; init; }
 
+    /// <summary>The earliest <see cref="StoredJob.At"/> of a blocked job.</summary>
+    public long? FirstBlocked { get; init; }
+
     /// <summary>Also updates the queue's <see cref="QueueStore.Head"/>.</summary>
-    public static async ValueTask<QueueSummary> ReadAsync(QueueStore queue)
+    public static ValueTask<QueueSummary> ReadAsync(QueueStore queue) => ReadAsync(queue, floors: default);
+
+    /// <inheritdoc cref="ReadAsync(QueueStore)"/>
+    /// <remarks>Reads the indexes from their floors on, and whole if that misses all jobs of a stage.</remarks>
+    public static async ValueTask<QueueSummary> ReadAsync(QueueStore queue, IndexFloors floors)
     {
         QueueKeys keys = queue.Keys;
         Operation[] reads =
         [
             Operation.Get(KeyRange.Prefix(keys.Workers)),
-            ReadFirst(JobStage.Ready),
-            ReadFirst(JobStage.Scheduled),
-            ReadFirst(JobStage.Blocked),
+            ReadFirst(JobStage.Ready, floors.Ready),
+            ReadFirst(JobStage.Scheduled, floors.Scheduled),
+            ReadFirst(JobStage.Blocked, floors.Blocked),
             Operation.Get(KeyRange.Prefix(keys.Failing), countOnly: true),
-            .. QueueHead.Reads(keys),
+            .. queue.Head.Reads,
         ];
         TransactionResult read = await queue.ReadAsync(reads).ConfigureAwait(false);
         queue.Head.Update(read);
@@ -41,6 +48,13 @@ internal sealed record QueueSummary(
         long now = queue.Now;
         long oldest = new[] { now, ready ?? now, scheduled ?? now, blocked ?? now }.Min();
         QueueCounts counts = queue.Head.Total;
+        bool missesStage =
+            (ready is null && counts.Ready > 0)
+            || (scheduled is null && counts.Scheduled > 0)
+            || (blocked is null && counts.Blocked > 0);
+        if (missesStage && floors != default)
+            return await ReadAsync(queue).ConfigureAwait(false);
+
         JobQueueInfo info = new()
         {
             Name = keys.Name,
@@ -59,9 +73,11 @@ internal sealed record QueueSummary(
         return new QueueSummary(info, workers, ready, scheduled, read.Revision)
         {
             HasOlderWorkers = Array.Exists(read.Results[0].Items, QueueKeys.IsOlderWriter),
+            FirstBlocked = blocked,
         };
 
-        Operation ReadFirst(JobStage stage) => QueueStore.First(KeyRange.Prefix(keys.Index(stage)), 1);
+        Operation ReadFirst(JobStage stage, long floor) =>
+            QueueStore.First(KeyRange.Between(keys.Index(stage, floor), KeyRange.Prefix(keys.Index(stage)).End), 1);
 
         long? TimeOf(KeyValue? entry, JobStage stage) => entry is null ? null : keys.NumberOf(entry, stage);
     }

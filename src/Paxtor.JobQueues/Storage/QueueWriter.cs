@@ -13,14 +13,11 @@ namespace Paxtor.JobQueues;
 /// <para>A node's workers and its callers have a writer each, so completions never wait behind enqueues.</para>
 /// </remarks>
 /// <param name="queue">The queue.</param>
-/// <param name="keyPrefix">With the session's lease, the key that holds the number of the last commit.</param>
+/// <param name="keyPrefix">That of its <see cref="CommitStamp"/>.</param>
 internal sealed class QueueWriter(QueueStore queue, StoreKey keyPrefix)
 {
-    /// <summary>The number of keys over which writers spread the queue's counts, to avoid conflicts.</summary>
-    private const int Counters = 64;
-
     /// <summary>The most operations that a transaction has apart from those of its changes.</summary>
-    private const int FixedOperations = 6;
+    private const int FixedOperations = 8;
 
     /// <summary>The longest time that a batch waits to reach the <see cref="expectedBatchSize"/>.</summary>
     private static readonly TimeSpan MaxBatchWait = TimeSpan.FromMilliseconds(2);
@@ -28,10 +25,14 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey keyPrefix)
     private readonly Queue<JobChange> pending = [];
     private readonly LoopAutoResetEvent pause = new(queue.Loop);
     private readonly LoopAutoResetEvent batchFilled = new(queue.Loop);
+    private readonly CommitStamp stamp = new(queue, keyPrefix);
     private bool isWriting;
 
     /// <summary>The counter to which this writer adds, until another writer has used it too.</summary>
-    private StoreKey counter = RandomCounter(queue);
+    private StoreKey counter = QueueCounter.RandomName(queue);
+
+    /// <summary>The revision of this writer's last commit.</summary>
+    private long lastRevision;
 
     /// <summary>The next <see cref="StoredJob.Order"/>. It grows with each batch, so it also numbers commits.</summary>
     private long order;
@@ -69,9 +70,6 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey keyPrefix)
         // Posted, so that the changes of this turn of the loop share a commit.
         queue.Loop.Post(static writer => writer.Start(), this);
     }
-
-    private static StoreKey RandomCounter(QueueStore queue) =>
-        queue.Keys.Counts.Append(QueueKeys.Number(queue.Loop.Random.Next(Counters)));
 
     private void Start() => LoopTasks.Run(queue.Loop, RunAsync());
 
@@ -157,7 +155,8 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey keyPrefix)
             return;
         }
 
-        long counterRevision = queue.Head.GetCounter(counter).Revision;
+        // A read that this writer's last commit has overtaken can have left an older counter in the head.
+        long seenUpTo = Math.Max(queue.Head.GetCounter(counter).Revision, lastRevision);
         FencedResult sent = await session.Fence.CommitAsync(queue.Store, transaction).ConfigureAwait(false);
         switch (sent.Outcome)
         {
@@ -166,8 +165,8 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey keyPrefix)
                 break;
             case FencedOutcome.Refused:
                 queue.Head.Update(sent.Result!);
-                if (queue.Head.GetCounter(counter).Revision != counterRevision)
-                    counter = RandomCounter(queue);
+                if (queue.Head.GetCounter(counter).Revision > seenUpTo)
+                    counter = QueueCounter.RandomName(queue);
                 PrepareRetry(batch);
                 break;
             case FencedOutcome.Settled or FencedOutcome.SessionOver:
@@ -188,7 +187,7 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey keyPrefix)
             QueueBatch batch = new(queue, session, reads, changes);
             await batch.PrepareAsync(order).ConfigureAwait(false);
             order += changes.Length;
-            Transaction transaction = batch.ToTransaction(counter, PutCommitNumber(session));
+            Transaction transaction = batch.ToTransaction(queue.Head.GetCounter(counter), stamp.Write(session, order));
             int size = Math.Max(transaction.Compares.Length, transaction.Then.Length);
             if (size <= room || changes.Length == 1)
                 return (batch, transaction);
@@ -196,16 +195,9 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey keyPrefix)
         }
     }
 
-    private Operation PutCommitNumber(Session session) =>
-        Operation.Put(
-            keyPrefix.Append(QueueKeys.Number(session.Lease.Value)),
-            QueueKeys.WriterValue(order),
-            session.Lease
-        );
-
     private async ValueTask FindOutcomeAsync(Session session, QueueBatch batch)
     {
-        Operation put = PutCommitNumber(session);
+        Operation put = stamp.Write(session, order)[0];
         Transaction read = Transaction.Of(Operation.Get(put.Range), Operation.Get(session.Key));
         TransactionResult? found = await StoreRetry
             .CommitAsync(queue.Store, read, session, static s => s.IsValid)
@@ -243,6 +235,12 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey keyPrefix)
     {
         for (int i = 0; i < batch.Count; i++)
             Dequeue();
+        if (batch.Writes)
+        {
+            stamp.OnCommitted();
+            lastRevision = revision;
+        }
+
         expectedBatchSize = Math.Min(pending.Count + batch.Count, MaxChanges);
         batch.Complete(revision, response);
     }

@@ -30,6 +30,9 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
     /// <summary>The earliest time of a scheduled job.</summary>
     private long? scheduledFrom;
 
+    /// <summary>Where the next inspection begins to read. Signals lower them, so a lost one resets them.</summary>
+    private IndexFloors floors;
+
     /// <summary>The revision of the latest signal that has asked for an inspection.</summary>
     public long InspectionRevision { get; private set; }
 
@@ -71,6 +74,7 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
             }
             catch (WireFormatException e)
             {
+                floors = default;
                 queue.Report(e);
             }
         }
@@ -79,6 +83,7 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
     void IWatchObserver.OnEnded(StoreException reason)
     {
         watch = null;
+        floors = default;
         if (reason is CompactedException)
             InspectSoon();
         else
@@ -93,6 +98,7 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
             InspectSoon();
         }
 
+        floors = floors.Lower(signal.ReadyFrom, signal.ScheduledFrom, blocked: null);
         NoticeScheduled(signal.ScheduledFrom);
         if (signal.OnlyJob is null)
             workers.Scanner.Notice(signal.ReadyFrom);
@@ -169,10 +175,7 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
     {
         FollowReplacedSessions();
 
-        // Before the workers' keys are read: a claim writes its worker's key, so one that is missing later has expired.
-        KeyRange runningIndex = KeyRange.Prefix(queue.Keys.Index(JobStage.Running));
-        (List<KeyValue> running, _) = await queue.Store.ScanAsync(runningIndex).ConfigureAwait(false);
-        QueueSummary summary = await QueueSummary.ReadAsync(queue).ConfigureAwait(false);
+        QueueSummary summary = await ReadSummaryAsync(session).ConfigureAwait(false);
         watch ??= queue.Store.Watch(new WatchRequest(KeyRange.Single(queue.Keys.Signal), summary.Revision + 1), this);
         QueueTelemetry.Publish(queue, [summary.Info]);
         indexRepair.Notice(summary.HasOlderWorkers);
@@ -189,8 +192,8 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
         NoticeScheduled(summary.FirstScheduled);
         workers.Scanner.Assignment = new JobAssignment(rank, summary.Workers.Length);
         workers.Scanner.Notice(summary.FirstReady);
-        RestartOrphans(session, running, summary.Workers);
         workers.Dispatch();
+        RestartOrphans(session, await OrphanSearch.RunAsync(queue, summary).ConfigureAwait(false));
         await CancelStoppedAsync().ConfigureAwait(false);
 
         // Cleaning up is not urgent, so the first node does it alone.
@@ -198,6 +201,24 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
             return;
         expiry.Begin();
         await indexRepair.StepAsync(hasFailingEntries: summary.Info.Failing > 0).ConfigureAwait(false);
+    }
+
+    private async ValueTask<QueueSummary> ReadSummaryAsync(Session session)
+    {
+        // The signals of a session that has ended may have been taken for this node's own, and dropped.
+        IndexFloors from = Registered == session ? floors : default;
+        floors = IndexFloors.OfNewEntries(queue.Now);
+        try
+        {
+            QueueSummary summary = await QueueSummary.ReadAsync(queue, from).ConfigureAwait(false);
+            floors = floors.Lower(summary.FirstReady, summary.FirstScheduled, summary.FirstBlocked);
+            return summary;
+        }
+        catch
+        {
+            floors = floors.Lower(from.Ready, from.Scheduled, from.Blocked);
+            throw;
+        }
     }
 
     /// <summary>
@@ -228,13 +249,11 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
         await queue.Store.CommitAsync(new Transaction(conditions, [.. puts], [])).ConfigureAwait(false);
     }
 
-    private void RestartOrphans(Session session, List<KeyValue> running, long[] liveSessions)
+    private void RestartOrphans(Session session, KeyValue[] orphans)
     {
-        foreach (KeyValue entry in running)
+        foreach (KeyValue entry in orphans)
         {
             long lease = queue.Keys.NumberOf(entry, JobStage.Running);
-            if (liveSessions.Contains(lease))
-                continue;
             workers.Writer.Submit(
                 new JobChange(QueueKeys.IdOf(entry), (job, moment) => workers.EndLost(job, lease, moment))
                 {

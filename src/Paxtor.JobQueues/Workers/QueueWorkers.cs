@@ -179,9 +179,20 @@ internal sealed class QueueWorkers
         return hasFreeWorker && isFair ? PrepareClaim(session, id, null) : null;
     }
 
-    private JobChange PrepareClaim(Session session, string id, JobVersion? ready)
+    /// <summary>Returns a worker's number. Since that names its entry in the index, it changes now and then.</summary>
+    private int TakeFreeWorker()
     {
         int worker = free.Pop();
+        int? rewrites = queue.Store.Limits.RewritesPerKey;
+        if (rewrites is null || queue.Loop.Random.Next(rewrites.Value) > 0)
+            return worker;
+        // The remainders keep the workers apart.
+        return worker <= int.MaxValue - options.Workers ? worker + options.Workers : worker % options.Workers;
+    }
+
+    private JobChange PrepareClaim(Session session, string id, JobVersion? ready)
+    {
+        int worker = TakeFreeWorker();
         long lease = session.Lease.Value;
         string node = queue.Node.Sessions.Record.Node;
         held.Add(id, default);

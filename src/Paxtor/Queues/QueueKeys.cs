@@ -18,13 +18,14 @@ namespace Paxtor.JobQueues;
 ///                   /recurring/ID               the same, for recurring jobs; see HintsOf
 ///                   /failing/ID                 the same, for StoredJob.IsFailing; see HintsOf
 ///                   /gate/KEY                   AdmittedCount, while the key has admitted jobs
-///                   /count/ NUMBER              QueueCounts, in one of several counters
+///                   /count/ NUMBER [GENERATION] QueueCounts, in one of several counters; see QueueCounter
 ///                   /history                    QueueHistory, which is not rebuilt; 8f85121c does not add to it
 ///                   /relayed                    rewritten whenever keys under from/ are deleted
-///                   /worker/ LEASE              under that lease: a writer's last commit; see WriterValue
+///                   /worker/ LEASE              under that lease: a writer's commit; see WriterValue and CommitStamp
 ///                   /client/ LEASE              the same
+///                   /stamp/WRITER/ LEASE GENERATION   the same, for its later commits
 ///                   /declarer/ LEASE            under that lease: the hashes of the jobs that a node declares
-/// paxtor/queues/NAME                            QueueSignal, the only key that can be watched
+/// paxtor/queues/NAME                            QueueSignal, the only key that can be watched; not always stored
 /// </code>
 /// Numbers have 8 bytes, big-endian. Backups skip <c>wake/</c>, and <see cref="QueueBackup"/> rebuilds it.
 /// </remarks>
@@ -153,6 +154,10 @@ internal sealed class QueueKeys
     /// <summary>Returns the lower bound of the entries whose first number is at least the given one.</summary>
     public StoreKey Index(JobStage stage, long number) => Index(stage).Append(Number(number));
 
+    /// <summary>Returns a successor of a key under <see cref="Workers"/> or <see cref="Clients"/>.</summary>
+    public StoreKey Stamp(StoreKey writer, long generation) =>
+        new([.. indexes.Span, .. "stamp/"u8, .. writer.Span[indexes.Length..], .. Number(generation)]);
+
     /// <summary>Returns where the number of a key's admitted jobs is stored.</summary>
     public StoreKey Admitted(string key) => indexes.Append($"gate/{key}");
 
@@ -189,7 +194,7 @@ internal sealed class QueueKeys
 
     private StoreKey[] StageEntriesOf(StoredJob job)
     {
-        // A worker's next job overwrites the entry of its last, which saves PostgreSQL a deletion and a dead row.
+        // A worker's next job usually overwrites the entry of its last, which saves PostgreSQL a deletion.
         if (job.Stage == JobStage.Running)
             return [Entry(Index(job.Stage), job.Lease, job.Worker, "")];
         StoreKey entry = Entry(Index(job.Stage), job.At, job.Order, job.Id);

@@ -33,6 +33,15 @@ internal static class EngineServer
     public static string At(int port, string database, string user = "postgres") =>
         $"Host=127.0.0.1;Port={port};Username={user};Database={database}";
 
+    /// <summary>Runs a statement in a transaction that stays open until the connection is disposed.</summary>
+    public static NpgsqlConnection Begin(this PostgreSqlServer server, string database, string statement)
+    {
+        NpgsqlConnection connection = new($"{At(server.Port, database)};Pooling=false");
+        connection.Open();
+        connection.Run(0, $"BEGIN ISOLATION LEVEL REPEATABLE READ; {statement}");
+        return connection;
+    }
+
     /// <summary>Runs a statement in a database as the administrator, and returns its first value.</summary>
     public static async Task<object?> ExecuteAsync(this PostgreSqlServer server, string database, string sql)
     {

@@ -35,7 +35,7 @@ public sealed class OpenTransactionTests(PostgreSqlServer server) : IClassFixtur
     {
         string database = await server.CreateDatabaseAsync();
         await server.ExecuteAsync(database, PostgreSqlEngineScript.Create());
-        using NpgsqlConnection dump = Begin(database, "SELECT 1");
+        using NpgsqlConnection dump = server.Begin(database, "SELECT 1");
 
         await UseLockAsync(database, nodes, callers, use);
 
@@ -49,7 +49,7 @@ public sealed class OpenTransactionTests(PostgreSqlServer server) : IClassFixtur
         string database = await server.CreateDatabaseAsync();
         await server.ExecuteAsync(database, $"{PostgreSqlEngineScript.Create()} DROP INDEX paxtor.paxtor_kv_queue");
         await server.ExecuteAsync(database, "INSERT INTO paxtor.paxtor_kv VALUES (1, 1, 1, 1, 0, 'k', NULL, 'old')");
-        using NpgsqlConnection writer = Begin(database, "SELECT pg_current_xact_id()");
+        using NpgsqlConnection writer = server.Begin(database, "SELECT pg_current_xact_id()");
         await server.ExecuteAsync(database, "UPDATE paxtor.paxtor_kv SET value = 'new'");
 
         await UseLockAsync(database, nodeCount: 1, callers: 1, Use.Exclusive);
@@ -60,14 +60,6 @@ public sealed class OpenTransactionTests(PostgreSqlServer server) : IClassFixtur
         // Each index is built with a scan of the table.
         string scans = $"SELECT seq_scan::int FROM pg_stat_user_tables {OfKeys}";
         Assert.InRange((int)(await server.ExecuteAsync(database, scans))!, 0, 10);
-    }
-
-    private NpgsqlConnection Begin(string database, string statement)
-    {
-        NpgsqlConnection connection = new($"{EngineServer.At(server.Port, database)};Pooling=false");
-        connection.Open();
-        connection.Run(0, $"BEGIN ISOLATION LEVEL REPEATABLE READ; {statement}");
-        return connection;
     }
 
     /// <summary>Acquires and releases one lock, and waits until the server's statistics include that.</summary>

@@ -48,8 +48,11 @@ internal sealed class JobQueueRun
         run.Cluster.OnVoterMade = (_, voter) => voter.Applied = (_, _) => audit.Look(voter.Machine);
         run.Cluster.OnNodeFailed += OnNodeFailed;
         int operations = seed % 3 == 0 ? 24 : 128; // With few, batches must often be split.
-        run.Cluster.DecorateStore = (_, store) =>
-            new UnsteadyStore(run, store) { Limits = store.Limits with { MaxOperations = operations } };
+        run.Cluster.DecorateStore = (node, store) =>
+            new UnsteadyStore(run, store)
+            {
+                Limits = store.Limits with { MaxOperations = operations, RewritesPerKey = RewritesOf(node, seed) },
+            };
         if (seed % 5 == 0)
             DenyingStore.AddTo(run.Cluster, plan.SafetyPhase, run.Counts);
         if (seed % 5 == 3)
@@ -75,6 +78,10 @@ internal sealed class JobQueueRun
             throw new SimulationFailure(seed, e, simulation, nameof(JobQueueSeedsTests));
         }
     }
+
+    /// <summary>In every other run, all nodes but one rename keys, as on PostgreSQL beside an older node.</summary>
+    private static int? RewritesOf(SimulatedNode node, int seed) =>
+        seed % 2 == 0 || node.Name == "c2@sim" ? null : 1 + (seed / 2 % 3);
 
     private void Begin(SimulatedNode node)
     {

@@ -21,6 +21,7 @@ public sealed class JobQueueSeedsTests
         "claims before a later job of the key",
         "claims with the enqueue",
         "conflicts",
+        "counters renamed",
         "duplicates",
         "floods overtaken",
         "graceful stops",
@@ -33,6 +34,7 @@ public sealed class JobQueueSeedsTests
         "resends",
         "running jobs replaced",
         "running jobs stopped",
+        "stamps renamed",
         "timed crashes of busy nodes",
     ];
 

@@ -39,6 +39,7 @@ internal sealed class QueueConsistency(RunState run, QueueAudit audit)
         KeyValue[] records = [.. stored];
         audit.Machine?.ForEach(KeyRange.Prefix(QueueKeys.AllIndexes), record => stored.Add(record.ToKeyValue()));
         CheckDerivedKeys("the store", stored);
+        CheckGenerations(stored);
 
         HashSet<StoreKey> readEarlier = [.. earlier.Select(static r => r.Key).Where(_ => random.Next(2) == 0)];
         KeyValue[] mixed =
@@ -78,6 +79,24 @@ internal sealed class QueueConsistency(RunState run, QueueAudit audit)
         // After a restore, a job that was to be stopped or replaced ends without another attempt.
         IEnumerable<StoredJob> jobs = JobsOf(backup).Where(static j => j.Stop == JobStop.None && j.Successor is null);
         CheckAdmissions(run, jobs, audit.Limit);
+    }
+
+    /// <summary>Checks that each counter and stamp that was renamed has left no earlier key.</summary>
+    private void CheckGenerations(List<KeyValue> stored)
+    {
+        StoreKey stamps = QueueKeys.AllIndexes.Append($"{Keys.Name}/stamp/");
+        HashSet<StoreKey> names = [];
+        foreach (KeyValue item in stored)
+        {
+            bool isCounter = item.Key.Span.StartsWith(Keys.Counts.Span);
+            if (!isCounter && !item.Key.Span.StartsWith(stamps.Span))
+                continue;
+            int nameBytes = isCounter ? QueueCounter.NameBytes(Keys) : item.Key.Length - sizeof(long);
+            if (!names.Add(StoreKey.Copy(item.Key.Span[..nameBytes])))
+                run.Fail($"The key {item.Key} has two generations.");
+            if (item.Key.Length > nameBytes)
+                run.Counts.Add(isCounter ? "counters renamed" : "stamps renamed");
+        }
     }
 
     private void CheckDerivedKeys(string where, List<KeyValue> stored)

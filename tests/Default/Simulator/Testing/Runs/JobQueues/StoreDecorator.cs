@@ -29,7 +29,7 @@ internal abstract class StoreDecorator(ICoordinationStore inner) : ICoordination
 
     public ValueTask RevokeLeaseAsync(LeaseId lease) => inner.RevokeLeaseAsync(lease);
 
-    public IWatch Watch(WatchRequest request, IWatchObserver observer) => inner.Watch(request, observer);
+    public virtual IWatch Watch(WatchRequest request, IWatchObserver observer) => inner.Watch(request, observer);
 
     public ValueTask DisposeAsync() => inner.DisposeAsync();
 
