@@ -13,6 +13,7 @@ namespace Paxtor.Bench.Joins;
 /// <param name="PairsPerSecond">The number of locks that they acquired and released in a second.</param>
 /// <param name="PairMicroseconds">Processor time that voters and clients together spent on each pair.</param>
 /// <param name="NetPairMicroseconds">The same without the time that they also spend while all nodes are idle.</param>
+/// <param name="FewNetPairMicroseconds">The same if the callers use only <see cref="JoinsSuite.FewNodes"/>.</param>
 internal sealed record JoinRow(
     int Nodes,
     double JoinSeconds,
@@ -23,7 +24,8 @@ internal sealed record JoinRow(
     int Callers,
     double PairsPerSecond,
     double PairMicroseconds,
-    double NetPairMicroseconds
+    double NetPairMicroseconds,
+    double FewNetPairMicroseconds
 )
 {
     public static Column<JoinRow>[] Columns { get; } =
@@ -38,5 +40,6 @@ internal sealed record JoinRow(
         new("pairs a second", static r => r.PairsPerSecond),
         new("cpu µs each", static r => r.PairMicroseconds),
         new("above idle", static r => r.NetPairMicroseconds),
+        new($"through {JoinsSuite.FewNodes} nodes", static r => r.FewNetPairMicroseconds),
     ];
 }

@@ -8,10 +8,13 @@ namespace Paxtor.Bench.Joins;
 
 /// <summary>
 /// Starts many client nodes in this process at once, and measures the time until all have joined. Then it measures locks
-/// that are taken from all of them, and last the cost of the idle nodes.
+/// that are taken from all of them and from a few, and last the cost of the idle nodes.
 /// </summary>
 internal sealed class JoinsSuite : ISuite
 {
+    /// <summary>With equally many nodes in use, a cost that differs is due to the number of members.</summary>
+    public const int FewNodes = 100;
+
     private static readonly TimeSpan JoinTimeout = TimeSpan.FromMinutes(3);
 
     /// <summary>Voters and nodes end their work before they count as idle.</summary>
@@ -56,10 +59,8 @@ internal sealed class JoinsSuite : ISuite
         await Task.WhenAll(nodes.Select(static async n => await (await n.Locks.AcquireAsync(n.Name)).DisposeAsync()));
         if (OperatingSystem.IsLinux())
             await WaitForAllAsync(nodes, static n => n.IsWitnessed, "witness", Stopwatch.GetTimestamp());
-        await Measurement.RunAsync(callers, options.Warm, PairsAsync);
-        (clients, voters) = (Environment.CpuUsage.TotalTime, cluster.ProcessorTimes());
-        (Latencies times, double seconds) = await Measurement.RunAsync(callers, options.Duration, PairsAsync);
-        (double clientPairs, double[] voterPairs) = Since(clients, voters);
+        Pairs all = await MeasurePairsAsync(nodes, options.Warm);
+        Pairs few = await MeasurePairsAsync(nodes[..Math.Min(count, FewNodes)], options.Duration);
 
         await Task.Delay(Settling);
         (clients, voters) = (Environment.CpuUsage.TotalTime, cluster.ProcessorTimes());
@@ -68,7 +69,7 @@ internal sealed class JoinsSuite : ISuite
         (double clientIdle, double[] voterIdle) = Since(clients, voters);
         double idle = Stopwatch.GetElapsedTime(begun).TotalMilliseconds;
         await Task.WhenAll(nodes.Select(static n => n.DisposeAsync().AsTask()));
-        double pairs = clientPairs + voterPairs.Sum();
+        double idleCores = (clientIdle + voterIdle.Sum()) / idle;
         return new JoinRow(
             count,
             joined,
@@ -77,19 +78,32 @@ internal sealed class JoinsSuite : ISuite
             voterIdle.Max() * 100 / idle,
             clientIdle * 100 / idle,
             callers,
-            times.Count / seconds,
-            pairs * 1000 / Math.Max(1, times.Count),
-            (pairs - ((clientIdle + voterIdle.Sum()) * seconds * 1000 / idle)) * 1000 / Math.Max(1, times.Count)
+            all.Count / all.Seconds,
+            all.MicrosecondsAbove(idleCores: 0),
+            all.MicrosecondsAbove(idleCores),
+            few.MicrosecondsAbove(idleCores)
         );
 
-        async Task PairsAsync(int caller, long end, Latencies latencies)
+        async Task<Pairs> MeasurePairsAsync(PaxtorNode[] used, TimeSpan warm)
         {
-            LockKey key = caller;
-            for (int i = caller; TimeProvider.System.GetTimestamp() is long begin && begin < end; i += callers)
+            await Measurement.RunAsync(callers, warm, PairsAsync);
+            (TimeSpan clientsBefore, TimeSpan[] votersBefore) = (
+                Environment.CpuUsage.TotalTime,
+                cluster.ProcessorTimes()
+            );
+            (Latencies times, double seconds) = await Measurement.RunAsync(callers, options.Duration, PairsAsync);
+            (double ofClients, double[] ofVoters) = Since(clientsBefore, votersBefore);
+            return new Pairs(times.Count, seconds, (ofClients + ofVoters.Sum()) / 1000);
+
+            async Task PairsAsync(int caller, long end, Latencies latencies)
             {
-                LockHandle handle = await nodes[i % nodes.Length].Locks.AcquireAsync(key);
-                await handle.DisposeAsync();
-                latencies.Add(TimeProvider.System.GetTimestamp() - begin);
+                LockKey key = caller;
+                for (int i = caller; TimeProvider.System.GetTimestamp() is long begin && begin < end; i += callers)
+                {
+                    LockHandle handle = await used[i % used.Length].Locks.AcquireAsync(key);
+                    await handle.DisposeAsync();
+                    latencies.Add(TimeProvider.System.GetTimestamp() - begin);
+                }
             }
         }
 
@@ -122,5 +136,11 @@ internal sealed class JoinsSuite : ISuite
                 throw new TimeoutException($"{awaited.Peek().Name} has no {what} after {elapsed}.");
             await timer.WaitForNextTickAsync();
         }
+    }
+
+    private sealed record Pairs(long Count, double Seconds, double ProcessorSeconds)
+    {
+        public double MicrosecondsAbove(double idleCores) =>
+            (ProcessorSeconds - (idleCores * Seconds)) * 1e6 / Math.Max(1, Count);
     }
 }
