@@ -80,8 +80,8 @@ public readonly record struct Operation
     internal bool IgnoresValues { get; init; }
 
     /// <summary>
-    /// Get of a whole range of a few small keys: no two of them share so many first bytes; 0 if that is unknown. An
-    /// engine can then pass over the deleted keys that share them with a later one.
+    /// Get of a whole range of a few small keys: the length of a prefix that is unique among them, or 0. An engine can
+    /// then skip the deleted keys that precede a key with the same prefix.
     /// </summary>
     internal int UniquePrefixBytes { get; init; }
 

@@ -29,8 +29,8 @@ public sealed record StoreLimits
     public int MaxResponseBytes { get; init; } = 4 << 20;
 
     /// <summary>
-    /// How often a busy key should be rewritten before it gets a new name; null if that gains nothing. While PostgreSQL
-    /// has an open transaction, each access to a key passes over all its versions since that began.
+    /// How many times a busy key should be rewritten before it gets a new name; null if that gains nothing. While
+    /// PostgreSQL has an open transaction, each access to a key passes over all its versions since that began.
     /// </summary>
     internal int? RewritesPerKey { get; init; }
 }

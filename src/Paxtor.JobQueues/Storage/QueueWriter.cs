@@ -13,7 +13,7 @@ namespace Paxtor.JobQueues;
 /// <para>A node's workers and its callers have a writer each, so completions never wait behind enqueues.</para>
 /// </remarks>
 /// <param name="queue">The queue.</param>
-/// <param name="keyPrefix">That of its <see cref="CommitStamp"/>.</param>
+/// <param name="keyPrefix">The prefix of the key of its <see cref="CommitStamp"/>.</param>
 internal sealed class QueueWriter(QueueStore queue, StoreKey keyPrefix)
 {
     /// <summary>The most operations that a transaction has apart from those of its changes.</summary>

@@ -1,21 +1,36 @@
 using Paxtor.Coordination;
-using Paxtor.Node;
 
 namespace Paxtor.JobQueues;
 
 /// <summary>Finds the running jobs whose sessions have ended. On the loop.</summary>
 internal static class OrphanSearch
 {
+    private const int PageSize = 250;
+
     /// <summary>Returns the index entries of the jobs that were orphans at the revision of a summary.</summary>
     public static async ValueTask<KeyValue[]> RunAsync(QueueStore queue, QueueSummary summary)
     {
         if (summary.Info.Running == 0)
             return [];
+
+        // A store that keeps old versions has a dead entry for each job that a live session has run. Others read the
+        // whole index faster than one range for each node.
+        bool skipsLiveSessions = queue.Store.Limits.RewritesPerKey is not null;
+        List<KeyRange> ranges = Gaps(queue.Keys, skipsLiveSessions ? summary.Workers : []);
         List<KeyValue> entries = [];
-        foreach (KeyRange range in await FindRangesAsync(queue, summary.Workers).ConfigureAwait(false))
+        while (ranges.Count > 0)
         {
-            (List<KeyValue> found, _) = await queue.Store.ScanAsync(range).ConfigureAwait(false);
-            entries.AddRange(found);
+            IEnumerable<Operation> gets = ranges.Select(static range => QueueStore.First(range, PageSize));
+            var pages = await queue.ReadEachAsync(gets).ConfigureAwait(false);
+            List<KeyRange> rests = [];
+            foreach ((KeyRange range, (KeyValue[] page, _)) in ranges.Zip(pages))
+            {
+                entries.AddRange(page);
+                if (page.Length == PageSize)
+                    rests.Add(KeyRange.Between(page[^1].Key.Append([0]), range.End));
+            }
+
+            ranges = rests;
         }
 
         return [.. entries.Where(IsOrphan)];
@@ -27,31 +42,21 @@ internal static class OrphanSearch
             && !summary.Workers.Contains(queue.Keys.NumberOf(entry, JobStage.Running));
     }
 
-    /// <summary>Returns the parts of the index that may hold orphans.</summary>
-    /// <remarks>
-    /// A store that keeps old versions has a dead entry for each job that a live session has run. So it reads only
-    /// between the entries of those sessions.
-    /// </remarks>
-    private static async ValueTask<IEnumerable<KeyRange>> FindRangesAsync(QueueStore queue, long[] liveSessions)
+    /// <summary>Returns the parts of the index between the entries of some sessions, which are in key order.</summary>
+    private static List<KeyRange> Gaps(QueueKeys keys, long[] leases)
     {
-        KeyRange index = KeyRange.Prefix(queue.Keys.Index(JobStage.Running));
-        if (queue.Store.Limits.RewritesPerKey is null)
-            return [index];
-
+        KeyRange index = KeyRange.Prefix(keys.Index(JobStage.Running));
         List<KeyRange> gaps = [];
         StoreKey start = index.Start;
-        foreach (long lease in liveSessions)
+        foreach (long lease in leases)
         {
-            KeyRange ofSession = KeyRange.Prefix(queue.Keys.Index(JobStage.Running, lease));
+            KeyRange ofSession = KeyRange.Prefix(keys.Index(JobStage.Running, lease));
             if (start < ofSession.Start)
                 gaps.Add(KeyRange.Between(start, ofSession.Start));
             start = ofSession.End;
         }
 
         gaps.Add(KeyRange.Between(start, index.End));
-        var firsts = await queue
-            .ReadEachAsync(gaps.Select(static gap => QueueStore.First(gap, 1)))
-            .ConfigureAwait(false);
-        return gaps.SelectMany((gap, i) => firsts[i].Items.Select(first => KeyRange.Between(first.Key, gap.End)));
+        return gaps;
     }
 }

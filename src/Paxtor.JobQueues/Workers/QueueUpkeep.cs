@@ -30,7 +30,7 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
     /// <summary>The earliest time of a scheduled job.</summary>
     private long? scheduledFrom;
 
-    /// <summary>Where the next inspection begins to read. Signals lower them, so a lost one resets them.</summary>
+    /// <summary>Where the next inspection begins to read. Reset when a signal to lower them may be lost.</summary>
     private IndexFloors floors;
 
     /// <summary>The revision of the latest signal that has asked for an inspection.</summary>

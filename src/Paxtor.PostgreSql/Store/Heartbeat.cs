@@ -12,8 +12,8 @@ internal enum HeartbeatCall
 }
 
 /// <summary>
-/// Shares a connection between renewals and polls. Neither takes the cluster's lock, so they do not wait behind the
-/// batches that write. If a batch of reads has the other connection, they get the first that is idle. On the loop.
+/// Shares a connection between renewals and polls. Neither takes the cluster's lock, so they wait for a batch only
+/// while reads and writes occupy both connections. On the loop.
 /// </summary>
 internal sealed class Heartbeat(StoreConnection connection, LeaseRenewer renewer, Poller poller)
 {

@@ -7,6 +7,9 @@ namespace Paxtor.PostgreSql;
 /// </summary>
 public static class PostgreSqlEngineScript
 {
+    /// <summary>The version of the routines and indexes. A node updates those of a lower one.</summary>
+    internal const string Version = "2";
+
     private const int MaxNameBytes = 63;
 
     /// <summary>
@@ -71,6 +74,7 @@ public static class PostgreSqlEngineScript
     internal static string Read(string name, string schema) =>
         ReadFile(name)
             .Replace("{commit.sql}", ReadFile("commit.sql").TrimEnd(), StringComparison.Ordinal)
+            .Replace("{version}", Version, StringComparison.Ordinal)
             .Replace("{queue}", Queue, StringComparison.Ordinal)
             .Replace("{schema}", Statements.Quote(schema), StringComparison.Ordinal);
 

@@ -236,7 +236,7 @@ BEGIN
     END;
     RETURN true;
   ELSIF target IN (-2, -3) THEN
-    RETURN number <= 2 AND to_regclass('{schema}.paxtor_kv_queue') IS NOT NULL;
+    RETURN number <= {version} AND to_regclass('{schema}.paxtor_kv_queue') IS NOT NULL;
   END IF;
   RETURN coalesce(
     (SELECT bool_and(CASE op WHEN 0 THEN sign = 0 WHEN 1 THEN sign > 0 WHEN 2 THEN sign < 0 ELSE sign <> 0 END)

@@ -9,7 +9,7 @@ internal enum Shortcut
 {
     None,
 
-    // The StepSets. Their reach is the number of their last step.
+    // The StepSets. Their reach is their last step, counted from 1.
     CompareAll,
     GetAll,
     PutAll,

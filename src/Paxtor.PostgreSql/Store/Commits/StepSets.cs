@@ -6,7 +6,7 @@ namespace Paxtor.PostgreSql;
 /// <remarks>A set never spans transactions, since each of their branches has an <see cref="StepKind.End"/>.</remarks>
 internal static class StepSets
 {
-    /// <summary>Fewer are faster one by one, except for a page.</summary>
+    /// <summary>Shorter sets are faster as single steps, unless they read a page.</summary>
     private const int MinLength = 3;
 
     /// <summary>Gives the first step of each set its <see cref="Shortcut"/>. After the floors are known.</summary>

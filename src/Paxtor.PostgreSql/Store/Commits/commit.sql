@@ -8,7 +8,7 @@
 --              this one flushes, or 0. See DeferredFlush.cs.
 --   floors     for each step, a revision below which its lock's queue has no entries, or 0. Only steps with a floor use
 --              the index paxtor_kv_queue. The sign matters only to earlier routines. See QueueFloors.cs.
---   shortcuts  for each step, a faster way to run it, or 0. See Shortcut.cs.
+--   shortcuts  for each step, a faster way to run it, numbered from 1, or 0. See Shortcut.cs.
 --   reaches    for each step, the last step of the set that it begins, or the operand of another shortcut.
 --
 -- The answer has a number and an item for each step, and then:
@@ -22,10 +22,6 @@ CREATE OR REPLACE PROCEDURE {schema}.paxtor_commit(
   INOUT numbers bigint[], INOUT items bytea[]
 ) LANGUAGE plpgsql AS $$
 DECLARE
-  kind_names constant text[] := '[0:18]={End, SameAs, LeaseLives, RevisionIs, IsEmpty, Holds, Insert, DeleteKey,
-    GetNewest, GetOldest, GetKey, GetRange, Put, Count, DeleteRange, Grant, Revoke, EnterAll, LeaveAll}';
-  shortcut_names constant text[] := '{CompareAll, GetAll, PutAll, DeleteAll, GetLastOfGroups, Announce}';
-
   -- The sections of args.
   steps constant integer := cardinality(kinds);
   is_earlier_node constant boolean := cardinality(args) = steps;
@@ -33,7 +29,6 @@ DECLARE
   deferred constant bigint := nullif(greatest(args[steps + 1], 0), 0);
   floors constant bigint[] := args[steps + 2:2 * steps + 1];
   shortcuts constant bigint[] := args[2 * steps + 2:3 * steps + 1];
-  reaches constant bigint[] := args[3 * steps + 2:4 * steps + 1];
 
   -- The cluster's head.
   head tid;
@@ -58,7 +53,7 @@ DECLARE
 
   -- How the batch becomes durable.
   flushes boolean := false;        -- under the lock, which saves a transaction
-  answers_early boolean;           -- with the node's next batch
+  answers_early boolean;           -- the node's next batch flushes it
   pending bigint;                  -- the name of the row that says that it is not durable yet
 
   -- These have a meaning only within a step.
@@ -106,9 +101,9 @@ BEGIN
     IF shortcuts[i] > 0 THEN
       DECLARE
         first constant integer := i;
-        reach constant integer := reaches[i];
+        reach constant integer := args[3 * steps + 1 + i];
       BEGIN
-        CASE shortcut_names[shortcuts[i]]
+        CASE ('{CompareAll, GetAll, PutAll, DeleteAll, GetLastOfGroups, Announce}'::text[])[shortcuts[i]]
         WHEN 'CompareAll' THEN -- Passes RevisionIs steps, up to the first that fails.
           SELECT coalesce(min(s), reach + 1) INTO i FROM generate_series(first, reach) s
             WHERE args[s] <> coalesce((SELECT CASE modes[s] WHEN 1 THEN created ELSE modified END
@@ -190,7 +185,9 @@ BEGIN
       END;
     END IF;
 
-    kind := kind_names[kinds[i]];
+    -- The kinds are numbered from 0. See StepKind.cs.
+    kind := ('[0:18]={End, SameAs, LeaseLives, RevisionIs, IsEmpty, Holds, Insert, DeleteKey, GetNewest, GetOldest,
+      GetKey, GetRange, Put, Count, DeleteRange, Grant, Revoke, EnterAll, LeaveAll}'::text[])[kinds[i]];
     CASE kind
     WHEN 'End' THEN -- Ends a transaction, and jumps to the next. Its number is the revision.
       IF changed THEN

@@ -8,9 +8,6 @@ internal sealed partial class SchemaSetup(NpgsqlConnection connection, EngineSet
 {
     private const int TimeoutSeconds = 30;
 
-    /// <summary>The version of the routines and indexes, as <c>paxtor_holds</c> reports it.</summary>
-    private const int Version = 2;
-
     /// <summary>Indexing a table of this size holds up the cluster's writes for well under a second.</summary>
     private const int MaxIndexedMebibytes = 64;
 
@@ -25,7 +22,7 @@ internal sealed partial class SchemaSetup(NpgsqlConnection connection, EngineSet
             // An older routine takes this for a comparison that fails.
             object? isCurrent = connection.Run(
                 TimeoutSeconds,
-                $"SELECT {schema}.paxtor_holds(0, NULL, NULL, -3, 0, {Version}, NULL)"
+                $"SELECT {schema}.paxtor_holds(0, NULL, NULL, -3, 0, {PostgreSqlEngineScript.Version}, NULL)"
             );
             if (isCurrent is true)
                 return;

@@ -40,6 +40,8 @@ public sealed class QueueBesideATransactionTests(PostgreSqlServer server) : ICla
         string others =
             $"SELECT count(*)::int FROM pg_stat_activity WHERE datname = '{database}' AND usename IS NOT NULL";
         await Wait.UntilAsync(async () => await server.ExecuteAsync(others) is 1);
+        string isCounted = $"SELECT n_tup_del >= {Jobs} FROM pg_stat_user_tables WHERE relname = 'paxtor_kv'";
+        await Wait.UntilAsync(async () => await server.ExecuteAsync(database, isCounted) is true);
         const string Entries =
             "SELECT idx_tup_read::int FROM pg_stat_user_indexes WHERE indexrelname = 'paxtor_kv_pkey'";
         int perJob = (int)(await server.ExecuteAsync(database, Entries))! / Jobs;

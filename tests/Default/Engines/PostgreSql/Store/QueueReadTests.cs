@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using Npgsql;
 using Paxtor.Coordination;
 using Paxtor.JobQueues;
@@ -43,22 +44,29 @@ public sealed class QueueReadTests(PostgreSqlServer server)
         string database = await server.CreateDatabaseAsync();
         await server.ExecuteAsync($"CREATE ROLE {database} LOGIN CONNECTION LIMIT 1");
         await server.ExecuteAsync(database, PostgreSqlEngineScript.Create(user: database));
-        await using EngineNodes nodes = new();
-        PaxtorNode node = await nodes.StartAsync("node", EngineServer.At(server.Port, database, user: database));
-        await node.GetJobQueue<int>(Queue).EnqueueAsync(1);
-
-        bool wasFirst = await NodeQueues.Of(node).ChangeAsync(Queue, ReadBeforeAWriteAsync, default);
-
-        Assert.True(wasFirst, "The read has waited for a later write.");
-
-        static async ValueTask<bool> ReadBeforeAWriteAsync(QueueClient client)
+        PostgreSqlEngineOptions options = new()
         {
-            QueueStore queue = client.Queue;
-            ValueTask<TransactionResult> read = queue.ReadAsync(Operation.Get(queue.Keys.Queue));
-            await queue.Store.CommitAsync(Transaction.Of(Operation.Delete(queue.Keys.History))).ConfigureAwait(false);
-            bool isAnswered = read.IsCompleted;
-            await read.ConfigureAwait(false);
-            return isAnswered;
-        }
+            ConnectionString = EngineServer.At(server.Port, database, user: database),
+        };
+        EngineSettings settings = EngineSettings.Read(options, "cluster", Wait.Limit);
+        await using LoopHost host = new();
+        await host.OnLoop(async () =>
+        {
+            // Without a node, no other request can be older than these.
+            PostgreSqlStore store = host.Own(new PostgreSqlStore(host.Loop, settings, NullLogger.Instance));
+            StoreKey key = StoreKey.FromText("key");
+            Transaction write = Transaction.Of(Operation.Delete(key));
+            await store.CommitAsync(write);
+
+            ValueTask<TransactionResult> read = store.CommitAsync(
+                Transaction.Of(Operation.Get(key)) with
+                {
+                    MayOvertake = true,
+                }
+            );
+            await store.CommitAsync(write);
+
+            Assert.True(read.IsCompletedSuccessfully, "The read has waited for a later write.");
+        });
     }
 }

@@ -12,14 +12,12 @@ public sealed class ShortcutTests(PostgreSqlServer server) : StoreConformance
     protected override ValueTask<StoreHarness> StartAsync() => PostgreSqlHarness.StartAsync(server);
 
     [Theory]
-    [InlineData("kind_names", typeof(StepKind), 0)]
-    [InlineData("shortcut_names", typeof(Shortcut), 1)]
-    public void Script_HasTheNamesOfTheNode_InTheirOrder(string constant, Type names, int first)
+    [InlineData("kinds", typeof(StepKind), 0)]
+    [InlineData("shortcuts", typeof(Shortcut), 1)]
+    public void Script_HasTheNamesOfTheNode_InTheirOrder(string argument, Type names, int first)
     {
-        string list = Regex
-            .Match(PostgreSqlEngineScript.Create(), constant + @" constant [^{]*\{([^}]*)")
-            .Groups[1]
-            .Value;
+        string pattern = @"\{([^}]*)\}'::text\[\]\)\[" + argument;
+        string list = Regex.Match(PostgreSqlEngineScript.Create(), pattern).Groups[1].Value;
         Assert.Equal(Enum.GetNames(names)[first..], list.Split(',', StringSplitOptions.TrimEntries));
     }
 

@@ -88,6 +88,22 @@ public sealed class InspectionTests
         Assert.True(cluster.Simulation.RunUntil(() => started.Count == 1, Minute), "The job was never started.");
     }
 
+    [Fact]
+    public void It_restarts_more_orphans_than_a_page_holds()
+    {
+        const int Jobs = 600;
+        EnqueueAndStart();
+        StartWorker("c2@sim", workers: Jobs);
+        for (int i = 0; i < Jobs; i++)
+            EnqueueAndStart();
+
+        cluster["c2@sim"].Kill();
+
+        Assert.True(cluster.Simulation.RunUntil(() => queue.Head.Total.Ready > 0, Minute));
+        cluster.Simulation.RunFor(TimeSpan.FromSeconds(1));
+        Assert.Equal(Jobs, queue.Head.Total.Ready);
+    }
+
     private void AssertIsFoundFirst(string id)
     {
         cluster.Simulation.RunFor(Minute);
@@ -110,8 +126,8 @@ public sealed class InspectionTests
         queue.Loop.Post(import => _ = queue.Store.CommitAsync(import).AsTask(), Transaction.Of(puts));
     }
 
-    /// <summary>Starts one worker, whose first job never ends.</summary>
-    private QueueStore StartWorker(string node)
+    /// <summary>Starts workers whose first jobs never end.</summary>
+    private QueueStore StartWorker(string node, int workers = 1)
     {
         QueueStore store = new("work", cluster[node].Services!, new TestLog(LogLevel.Error));
         JobBinder binder = _ =>
@@ -120,7 +136,7 @@ public sealed class InspectionTests
                 started.Add(attempt.Job);
                 return new TaskCompletionSource().Task;
             };
-        store.Loop.Post(_ => new QueueWorkers(store, new JobQueueOptions { Workers = 1 }, binder).Start(), 0);
+        store.Loop.Post(_ => new QueueWorkers(store, new JobQueueOptions { Workers = workers }, binder).Start(), 0);
         return store;
     }
 

@@ -79,9 +79,9 @@ internal sealed class JobQueueRun
         }
     }
 
-    /// <summary>In every other run, all nodes but one rename keys, as on PostgreSQL beside an older node.</summary>
+    /// <summary>In every other run, keys are renamed as on PostgreSQL. In half of those, one node is older.</summary>
     private static int? RewritesOf(SimulatedNode node, int seed) =>
-        seed % 2 == 0 || node.Name == "c2@sim" ? null : 1 + (seed / 2 % 3);
+        seed % 2 == 0 || (seed % 4 == 3 && node.Name == "c2@sim") ? null : 1 + (seed / 2 % 3);
 
     private void Begin(SimulatedNode node)
     {

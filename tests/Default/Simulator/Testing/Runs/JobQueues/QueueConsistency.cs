@@ -94,8 +94,11 @@ internal sealed class QueueConsistency(RunState run, QueueAudit audit)
             int nameBytes = isCounter ? QueueCounter.NameBytes(Keys) : item.Key.Length - sizeof(long);
             if (!names.Add(StoreKey.Copy(item.Key.Span[..nameBytes])))
                 run.Fail($"The key {item.Key} has two generations.");
-            if (item.Key.Length > nameBytes)
-                run.Counts.Add(isCounter ? "counters renamed" : "stamps renamed");
+            if (item.Key.Length == nameBytes)
+                continue;
+            if (isCounter && item.Key < Keys.Counts.Append(QueueKeys.Number(64)))
+                run.Fail($"The counter {item.Key} was renamed, although 8f85121c may write it.");
+            run.Counts.Add(isCounter ? "counters renamed" : "stamps renamed");
         }
     }
 
