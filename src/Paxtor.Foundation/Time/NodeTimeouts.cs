@@ -43,6 +43,9 @@ internal sealed class NodeTimeouts
     /// <summary>How long calls wait for a connection to another node.</summary>
     public TimeSpan PeerConnection => Extended(3_000);
 
+    /// <summary>How long SignalR messages are kept for an instance that is not connected.</summary>
+    public TimeSpan BackplaneConnection => Extended(5_000);
+
     /// <summary>For another node's actor count, or the next message that it forwards to a moved actor.</summary>
     public TimeSpan PeerReply => Extended(2_000);
 

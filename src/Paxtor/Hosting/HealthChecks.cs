@@ -52,8 +52,8 @@ internal sealed class LiveCheck(PaxtorNode node, bool isProduction = false) : IH
 /// Healthy while the node can own locks and names, because it has a quorum and a valid session. A voter must also hear
 /// the leader and have caught up. Otherwise a rolling update would go on to the next voter, and take the majority.
 /// Degraded while permanent names fail repeatedly, the thread pool is starved, the voter's disk is nearly full or its
-/// store outgrows its memory, a host of actors or a subscription cannot be reached, or the node's certificate expires
-/// soon.
+/// store outgrows its memory, a host of actors, a SignalR instance or a subscription cannot be reached, or the node's
+/// certificate expires soon.
 /// </summary>
 internal sealed class ReadyCheck(PaxtorNode node) : IHealthCheck
 {

@@ -257,6 +257,13 @@ internal sealed partial class NodeRuntime
     {
         Remoting remoting = Services.Remoting!;
         Shutdown.AddLeave("notifying the other nodes", () => Loop.RunOnLoopAsync(() => remoting.Close(inOrder: true)));
+        if (settings.Options.Backplane is { } backplane)
+        {
+            Shutdown.Add(StopPhase.Abort, backplane.Close);
+            Shutdown.AddLeave("delivering SignalR messages", backplane.FlushAsync);
+            backplane.Start(this);
+        }
+
         INetworkHandler actors = (INetworkHandler?)Services.Gate ?? remoting;
         Network.Start(new NodeFrameRouter(Engine.Attach(this), actors, Services.CrashNotices));
     }
@@ -301,6 +308,9 @@ internal sealed partial class NodeRuntime
         // Also after the stop timeout, because nothing else would stop a handler before its successor.
         Shutdown.AddAwaited(StopPhase.Leave, () => new(Watchdog!.CloseAsync(settings.Session.Margin)));
         Shutdown.AddLeave("releasing its locks", () => Loop.RunOnLoopAsync(() => Services.LockService.CloseAsync()));
+        // Other nodes accept a connection only while this node has its session.
+        if (settings.Options.Backplane is { } backplane)
+            Shutdown.AddLeave("connecting to the other SignalR instances", backplane.FinishJoiningAsync);
         // Actors stop first, since they may need their locks and the quorum until they exit. Each releases its claim,
         // so that it can start elsewhere at once.
         Shutdown.AddAwaited(StopPhase.Leave, Shutdown.StopActorsAsync);

@@ -171,9 +171,13 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// <summary>The permanent names whose starts fail repeatedly, each with the reason.</summary>
     internal IReadOnlyList<string> FailingNames => Runtime?.Names.Permanents.Failing ?? [];
 
-    /// <summary>Why this node cannot reach a host of actors, or a subscription is interrupted; or null.</summary>
+    /// <summary>
+    /// Why this node cannot reach a host of actors or a SignalR instance, or a subscription is interrupted; or null.
+    /// </summary>
     internal string? ReachProblem =>
-        Runtime?.Services.Remoting?.Unreachable.Problem ?? Runtime?.Names.TopicProblems.Describe();
+        Runtime?.Services.Remoting?.Unreachable.Problem
+        ?? settings.Options.Backplane?.Problem
+        ?? Runtime?.Names.TopicProblems.Describe();
 
     /// <summary>The names of a running node, for tests.</summary>
     internal NameService NameService => Runtime!.Names;

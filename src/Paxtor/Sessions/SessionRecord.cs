@@ -53,6 +53,9 @@ internal sealed record SessionRecord(string Node, long Incarnation)
     /// <summary>Whether <see cref="PaxtorOptions.TakesWork"/> is false. Only operators need it.</summary>
     public bool TakesNoWork { get; init; }
 
+    /// <summary>The name of the node's SignalR backplane. Empty when it has none.</summary>
+    public string Backplane { get; init; } = "";
+
     /// <summary>Returns the key of a session.</summary>
     public static StoreKey KeyOf(LeaseId lease) => Prefix.Append(lease.ToString());
 
@@ -68,6 +71,7 @@ internal sealed record SessionRecord(string Node, long Incarnation)
             IsLeaving = IsLeaving,
             Process = Process,
             TakesNoWork = TakesNoWork,
+            Backplane = Backplane,
         }.Write(writer);
         foreach (ClassVersion version in Versions)
             version.Write(writer, SessionProto.VersionsField);
@@ -95,6 +99,7 @@ internal sealed record SessionRecord(string Node, long Incarnation)
             IsLeaving = read.IsLeaving,
             Process = read.Process,
             TakesNoWork = read.TakesNoWork,
+            Backplane = read.Backplane,
         };
     }
 

@@ -117,6 +117,9 @@ public sealed class PaxtorOptions
 
     internal SettingSources Sources { get; } = new();
 
+    /// <summary>What <c>AddPaxtorBackplane</c> has added to this node, or null.</summary>
+    internal IBackplane? Backplane { get; set; }
+
     /// <summary>Where a node listens that has chosen its own endpoint. Looked up once.</summary>
     internal string? FreePort { get; set; }
 

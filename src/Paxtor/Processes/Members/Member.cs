@@ -32,6 +32,9 @@ internal sealed record Member(ClusterMember Public, IReadOnlyList<ulong> Classes
     /// <summary>See <see cref="SessionRecord.Versions"/>.</summary>
     public IReadOnlyList<ClassVersion> Versions { get; init; } = [];
 
+    /// <summary>See <see cref="SessionRecord.Backplane"/>.</summary>
+    public string Backplane { get; init; } = "";
+
     public string Name => Public.Name;
 
     public long Incarnation => Public.Incarnation;

@@ -170,6 +170,7 @@ internal sealed class MemberList
                 IsLeaving = record.IsLeaving,
                 Process = record.Process,
                 Versions = record.Versions,
+                Backplane = record.Backplane,
             };
         }
         catch (WireFormatException e)

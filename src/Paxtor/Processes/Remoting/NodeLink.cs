@@ -374,7 +374,11 @@ internal sealed class NodeLink : LoopItem
         }
 
         if (lostEpoch != 0)
+        {
             remoting.OnLost(this, lostEpoch, read, incarnation);
+            remoting.Backplane?.OnLost(this, hasStopped: next == LinkState.Leaving);
+        }
+
         Fail(left, new NodeUnreachableException(reason));
     }
 
@@ -429,6 +433,7 @@ internal sealed class NodeLink : LoopItem
 
         Dialer.CloseIfOwned();
         remoting.Unreachable.OnFailure(this, reason);
+        remoting.Backplane?.OnUnreachable(this, reason);
         Fail(left, new NodeUnreachableException(reason));
     }
 

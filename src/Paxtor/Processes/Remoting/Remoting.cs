@@ -113,6 +113,9 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
     /// <summary>Handles the questions of dashboards.</summary>
     public IActivityHandler? Activity { get; set; }
 
+    /// <summary>The SignalR backplane, if the application has one.</summary>
+    public IBackplaneHandler? Backplane { get; set; }
+
     /// <summary>Whether this node stops: no link connects any more. Thread-safe.</summary>
     public bool IsClosed => closed;
 
@@ -505,6 +508,9 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
             case ProcessFrameKind.Activity:
                 OnActivity(link, peer, message);
                 break;
+            case ProcessFrameKind.Backplane:
+                Backplane?.OnFrame(link, message);
+                break;
             case ProcessFrameKind.Closing:
                 link.OnClosing(ClosingFrame.Read(message).Bytes);
                 break;
@@ -568,6 +574,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
         }
 
         link.OnHello(Network.InfoOf(peer), hello.Version);
+        Backplane?.OnConnected(link);
     }
 
     private void OnActivity(NodeLink link, PeerId peer, ReadOnlySpan<byte> message) =>

@@ -48,7 +48,9 @@ internal static class CredentialCheck
         if (listen is null)
             CheckEndpoint(
                 security,
-                "The node listens for calls of its actors",
+                options.Backplane is null
+                    ? "The node listens for calls of its actors"
+                    : "The node listens for the SignalR messages of other instances",
                 options.FreePort,
                 " If all instances run on one machine, Paxtor:Listen=127.0.0.1:0 needs no secret."
             );

@@ -37,7 +37,7 @@ internal static class EndpointSetting
 
         // Every node declares the supervisor.
         bool declaresActors = options.Processes.Classes.Count > 1;
-        if (!declaresActors)
+        if (!declaresActors && options.Backplane is null)
             return (null, null);
         options.FreePort ??= ChooseFreePort(options, member, origin);
         return (options.FreePort, null);
@@ -83,14 +83,16 @@ internal static class EndpointSetting
         return isDnsName ? $"*{port}" : voter.Endpoint;
     }
 
-    /// <summary>Returns where a client listens for calls of its actors, or null if it does so only when told.</summary>
+    /// <summary>Returns where a client listens for other nodes, or null if it does so only when told.</summary>
     private static string? ChooseFreePort(PaxtorOptions options, MembershipSetting member, SettingOrigin origin)
     {
         IReadOnlyList<string>? databaseHosts = options.Engine?.ReadHosts();
         // A database on the loopback address may be a proxy in this pod. Only a credential allows another address.
         if (databaseHosts is not null)
             return FreePort.Towards(databaseHosts, avoidsLoopback: SecuritySetting.HasCredential(options));
-        if (options.Sources.ConnectionKey is null)
+        // A backplane cannot work without connections, so it also listens where actors need the setting.
+        bool hasServers = options.Engine is not null || member.Listed.Any();
+        if (options.Sources.ConnectionKey is null && (options.Backplane is null || !hasServers))
             return null;
         if (options.Engine is null)
             return FreePort.Towards(member.Listed.Select(static voter => Split(voter.Endpoint).Host.Trim('[', ']')));

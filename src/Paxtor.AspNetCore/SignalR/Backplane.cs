@@ -1,0 +1,154 @@
+using System.Security.Cryptography;
+using Microsoft.Extensions.Logging;
+using Paxtor.Foundation;
+using Paxtor.Foundation.Loop;
+using Paxtor.Hosting;
+using Paxtor.Loop;
+using Paxtor.Node;
+using Paxtor.Processes;
+using Paxtor.Transport;
+
+namespace Paxtor.AspNetCore.SignalR;
+
+/// <summary>What <c>AddPaxtorBackplane</c> was called with.</summary>
+/// <param name="Name">Instances exchange messages only if they have the same one.</param>
+/// <param name="Cluster">The name for <c>AddPaxtor</c>. Empty for the default cluster.</param>
+internal sealed record BackplaneRegistration(string Name, string Cluster)
+{
+    public NodeNeed Need => new("AddPaxtorBackplane", Cluster);
+}
+
+/// <summary>
+/// The backplane of one application, which all its hubs share. It exists before its node, and starts and stops with
+/// that node. Thread-safe.
+/// </summary>
+internal sealed class Backplane : IBackplane
+{
+    /// <summary>The pause after drops were logged, in ticks of the mesh.</summary>
+    private const int QuietTicks = 10;
+
+    private readonly BackplaneRegistration registration;
+    private readonly IServiceProvider services;
+    private readonly DropLog drops = new();
+    private readonly TaskCompletionSource joined = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Keeps invocation ids unique among instances, without telling clients the node's name.</summary>
+    private readonly string invocationPrefix = RandomNumberGenerator.GetHexString(16);
+    private long lastInvocation;
+    private bool isNodeRequested;
+    private int quietTicks;
+    private volatile Running? running;
+
+    public Backplane(BackplaneRegistration registration, IServiceProvider services)
+    {
+        this.registration = registration;
+        this.services = services;
+        Outbox = new BackplaneOutbox(drops);
+        Inbox = new BackplaneInbox(drops);
+    }
+
+    public BackplaneOutbox Outbox { get; }
+
+    public BackplaneInbox Inbox { get; }
+
+    public string? Problem => running?.Mesh.Problem;
+
+    public TimeProvider Time => Node.Time;
+
+    /// <summary>Looked up late, so that mapping a hub does not throw for a wrong setting of the node.</summary>
+    private PaxtorNode Node => services.GetNode(registration.Cluster).Node;
+
+    public string NewInvocationId() => $"{invocationPrefix}-{Interlocked.Increment(ref lastInvocation)}";
+
+    /// <summary>Sends a frame to all other instances, without waiting.</summary>
+    public void Send(byte[] frame, BackplaneRequest? request = null)
+    {
+        StartNode();
+        Outbox.Send(frame, request);
+    }
+
+    /// <summary>
+    /// Waits until the other instances send their messages here, or have had their time. Never throws.
+    /// </summary>
+    public Task WhenJoinedAsync()
+    {
+        StartNode();
+        return joined.Task;
+    }
+
+    public void Start(NodeRuntime node)
+    {
+        if (node.Settings.Security.Access.Role == AccessRole.Viewer)
+            throw new PaxtorConfigurationException(
+                "AddPaxtorBackplane needs the cluster secret or the credential of a member, but this node has that of "
+                    + "a viewer."
+            );
+        CounterBaselines.Register(BackplaneTelemetry.AddZeros);
+        ILogger log = Node.Loggers.CreateLogger(BackplaneTelemetry.LogCategory);
+        Remoting remoting = node.Services.Remoting!;
+        InstanceMesh mesh = new(registration.Name, remoting, Outbox, Inbox, drops, joined, log);
+        running = new Running(mesh, node.Loop, log);
+        remoting.Backplane = mesh;
+        remoting.Members.Observe(mesh.Refresh);
+        node.Services.Sessions.Record = node.Services.Sessions.Record with { Backplane = registration.Name };
+        Inbox.Start();
+        node.After(InstanceMesh.Tick, timer =>
+        {
+            timer.ArmTick(InstanceMesh.Tick);
+            mesh.OnTick();
+            LogDrops(log);
+        });
+    }
+
+    public Task FinishJoiningAsync() => running!.Loop.RunOnLoopAsync(running.Mesh.FinishJoiningAsync);
+
+    public Task FlushAsync() => running!.Loop.RunOnLoopAsync(running.Mesh.FlushAsync);
+
+    public void Close()
+    {
+        Outbox.Close();
+        Inbox.Close();
+        joined.TrySetResult();
+        if (running is { } started)
+            drops.WriteTo(started.Log);
+    }
+
+    /// <summary>
+    /// A program that never starts its host gets a node with its first message, as with its first lock.
+    /// </summary>
+    private void StartNode()
+    {
+        if (running is not null)
+            return;
+        PaxtorNode node = Node;
+        if (!Interlocked.Exchange(ref isNodeRequested, true))
+            _ = StartAsync(node);
+    }
+
+    private async Task StartAsync(PaxtorNode node)
+    {
+        try
+        {
+            await node.WhenStartedAsync(CancellationToken.None).ConfigureAwait(false);
+        }
+#pragma warning disable CA1031 // No sender waits for the start. The error is logged.
+        catch (Exception e)
+#pragma warning restore CA1031
+        {
+            BackplaneTelemetry.LogNotStarted(node.Loggers.CreateLogger(BackplaneTelemetry.LogCategory), e);
+            // A node that has run closes its backplane itself, after its last messages.
+            if (running is null)
+                Close();
+        }
+    }
+
+    private void LogDrops(ILogger log)
+    {
+        if (quietTicks > 0)
+            quietTicks--;
+        else if (drops.WriteTo(log))
+            quietTicks = QuietTicks;
+    }
+
+    private sealed record Running(InstanceMesh Mesh, EventLoop Loop, ILogger Log);
+}

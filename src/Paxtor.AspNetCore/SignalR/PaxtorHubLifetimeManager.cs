@@ -1,0 +1,232 @@
+using System.Diagnostics.CodeAnalysis;
+using Microsoft.AspNetCore.SignalR;
+using Microsoft.AspNetCore.SignalR.Protocol;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+using Paxtor.Hosting;
+
+namespace Paxtor.AspNetCore.SignalR;
+
+/// <summary>
+/// Takes the place of SignalR's lifetime manager. It serves the connections of this instance itself, and passes on what
+/// may concern those of others. Thread-safe.
+/// </summary>
+/// <remarks>As with Redis, a send that does not wait ignores its token, which in a hub is often cancelled.</remarks>
+internal sealed class PaxtorHubLifetimeManager<THub> : HubLifetimeManager<THub>
+    where THub : Hub
+{
+    private readonly Backplane backplane;
+    private readonly HubClients clients;
+    private readonly RemoteClients remote;
+
+    public PaxtorHubLifetimeManager(
+        IServiceProvider services,
+        IHubProtocolResolver resolver,
+        IOptions<HubOptions> allHubs,
+        IOptions<HubOptions<THub>> thisHub
+    )
+    {
+        BackplaneRegistration registration = services.GetRequiredService<BackplaneRegistration>();
+        if (!services.GetServices<NodeRegistration>().Any(node => node.Name == registration.Cluster))
+            throw registration.Need.Error();
+
+        // The full name of a generic hub would contain assembly versions, which differ during an update.
+        string hub = typeof(THub).ToString();
+        string[] supported = [.. thisHub.Value.SupportedProtocols ?? allHubs.Value.SupportedProtocols ?? []];
+        IHubProtocol[] protocols =
+        [
+            .. supported.Select(name => resolver.GetProtocol(name, supported)).OfType<IHubProtocol>().Distinct(),
+        ];
+        backplane = services.GetRequiredService<Backplane>();
+        clients = backplane.Inbox.ClientsOf(hub);
+        remote = new RemoteClients(backplane, BackplaneInbox.IdOf(hub), protocols);
+    }
+
+    /// <summary>
+    /// On an instance that has just started, the hub gets the connection once no message can miss it.
+    /// </summary>
+    public override Task OnConnectedAsync(HubConnectionContext connection)
+    {
+        clients.Add(connection);
+        return backplane.WhenJoinedAsync();
+    }
+
+    public override Task OnDisconnectedAsync(HubConnectionContext connection)
+    {
+        clients.Remove(connection);
+        return Task.CompletedTask;
+    }
+
+    public override Task SendAllAsync(
+        string methodName,
+        object?[] args,
+        CancellationToken cancellationToken = default
+    ) => SendAsync(new Recipients(Audience.All, [], []), methodName, args);
+
+    public override Task SendAllExceptAsync(
+        string methodName,
+        object?[] args,
+        IReadOnlyList<string> excludedConnectionIds,
+        CancellationToken cancellationToken = default
+    ) => SendAsync(new Recipients(Audience.All, [], excludedConnectionIds ?? []), methodName, args);
+
+    /// <summary>
+    /// A send to a connection of this instance waits for room in its buffer, as it does without a backplane.
+    /// </summary>
+    public override Task SendConnectionAsync(
+        string connectionId,
+        string methodName,
+        object?[] args,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(connectionId);
+        if (clients.Find(connectionId) is not { } client)
+            return SendAsync(new Recipients(Audience.Connections, [connectionId], []), methodName, args);
+        HubPayload payload = HubPayload.Of(client.Connection.Protocol, new InvocationMessage(methodName, args));
+        TaskCompletionSource written = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        return client.Write(payload, written) is null ? written.Task.WaitAsync(cancellationToken) : Task.CompletedTask;
+    }
+
+    public override Task SendConnectionsAsync(
+        IReadOnlyList<string> connectionIds,
+        string methodName,
+        object?[] args,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(connectionIds);
+        return SendAsync(new Recipients(Audience.Connections, Distinct(connectionIds), []), methodName, args);
+    }
+
+    public override Task SendGroupAsync(
+        string groupName,
+        string methodName,
+        object?[] args,
+        CancellationToken cancellationToken = default
+    ) => SendGroupExceptAsync(groupName, methodName, args, [], cancellationToken);
+
+    public override Task SendGroupExceptAsync(
+        string groupName,
+        string methodName,
+        object?[] args,
+        IReadOnlyList<string> excludedConnectionIds,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(groupName);
+        return SendAsync(new Recipients(Audience.Groups, [groupName], excludedConnectionIds ?? []), methodName, args);
+    }
+
+    /// <summary>A client gets the message once for each of its groups, as it does without a backplane.</summary>
+    public override Task SendGroupsAsync(
+        IReadOnlyList<string> groupNames,
+        string methodName,
+        object?[] args,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(groupNames);
+        return SendAsync(new Recipients(Audience.Groups, groupNames, []), methodName, args);
+    }
+
+    public override Task SendUserAsync(
+        string userId,
+        string methodName,
+        object?[] args,
+        CancellationToken cancellationToken = default
+    ) => SendAsync(new Recipients(Audience.Users, [userId], []), methodName, args);
+
+    public override Task SendUsersAsync(
+        IReadOnlyList<string> userIds,
+        string methodName,
+        object?[] args,
+        CancellationToken cancellationToken = default
+    )
+    {
+        ArgumentNullException.ThrowIfNull(userIds);
+        return SendAsync(new Recipients(Audience.Users, Distinct(userIds), []), methodName, args);
+    }
+
+    public override Task AddToGroupAsync(
+        string connectionId,
+        string groupName,
+        CancellationToken cancellationToken = default
+    ) => ChangeGroupAsync(connectionId, groupName, removes: false, cancellationToken);
+
+    public override Task RemoveFromGroupAsync(
+        string connectionId,
+        string groupName,
+        CancellationToken cancellationToken = default
+    ) => ChangeGroupAsync(connectionId, groupName, removes: true, cancellationToken);
+
+    public override async Task<T> InvokeConnectionAsync<T>(
+        string connectionId,
+        string methodName,
+        object?[] args,
+        CancellationToken cancellationToken
+    )
+    {
+        ArgumentNullException.ThrowIfNull(connectionId);
+        InvocationMessage invocation = new(backplane.NewInvocationId(), methodName, args);
+        CompletionMessage completion = await (
+            clients.Find(connectionId) is { } client
+                ? InvokeAsync(client, invocation, typeof(T), cancellationToken)
+                : remote.InvokeAsync(connectionId, invocation, typeof(T), cancellationToken)
+        ).ConfigureAwait(false);
+        return completion.HasResult ? (T)completion.Result! : throw new HubException(completion.Error);
+    }
+
+    public override Task SetConnectionResultAsync(string connectionId, CompletionMessage result)
+    {
+        clients.Results.Complete(connectionId, result);
+        return Task.CompletedTask;
+    }
+
+    public override bool TryGetReturnType(string invocationId, [NotNullWhen(true)] out Type? type)
+    {
+        type = clients.Results.TypeOf(invocationId);
+        return type is not null;
+    }
+
+    private static string[] Distinct(IReadOnlyList<string> names) => [.. names.Distinct(StringComparer.Ordinal)];
+
+    private Task SendAsync(in Recipients recipients, string methodName, object?[] args)
+    {
+        HubPayload payload = remote.Send(recipients, new InvocationMessage(methodName, args));
+        clients.Deliver(recipients, payload);
+        return Task.CompletedTask;
+    }
+
+    private Task ChangeGroupAsync(
+        string connectionId,
+        string groupName,
+        bool removes,
+        CancellationToken cancellationToken
+    )
+    {
+        ArgumentNullException.ThrowIfNull(connectionId);
+        ArgumentNullException.ThrowIfNull(groupName);
+        return clients.ChangeGroup(connectionId, groupName, removes)
+            ? Task.CompletedTask
+            : remote.ChangeGroupAsync(connectionId, groupName, removes, cancellationToken);
+    }
+
+    private async Task<CompletionMessage> InvokeAsync(
+        HubClient client,
+        InvocationMessage invocation,
+        Type type,
+        CancellationToken cancellationToken
+    )
+    {
+        string id = invocation.InvocationId!;
+        HubPayload payload = HubPayload.Of(client.Connection.Protocol, invocation);
+        Task<CompletionMessage?> answer = clients.Results.InvokeAsync(client, id, type, payload);
+        using CancellationTokenRegistration cancelled = cancellationToken.UnsafeRegister(
+            _ => clients.Results.Cancel(id),
+            null
+        );
+        return await answer.ConfigureAwait(false)
+            ?? throw new IOException($"Connection '{client.Connection.ConnectionId}' disconnected.");
+    }
+}
