@@ -24,25 +24,22 @@ internal sealed record BackplaneRegistration(string Name, string Cluster)
 /// </summary>
 internal sealed class Backplane : IBackplane
 {
-    /// <summary>The pause after drops were logged, in ticks of the mesh.</summary>
-    private const int QuietTicks = 10;
-
     private readonly BackplaneRegistration registration;
     private readonly IServiceProvider services;
-    private readonly DropLog drops = new();
+    private readonly DropLog drops;
     private readonly TaskCompletionSource joined = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Keeps invocation ids unique among instances, without telling clients the node's name.</summary>
     private readonly string invocationPrefix = RandomNumberGenerator.GetHexString(16);
     private long lastInvocation;
     private bool isNodeRequested;
-    private int quietTicks;
     private volatile Running? running;
 
     public Backplane(BackplaneRegistration registration, IServiceProvider services)
     {
         this.registration = registration;
         this.services = services;
+        drops = new DropLog(() => Node);
         Outbox = new BackplaneOutbox(drops);
         Inbox = new BackplaneInbox(drops);
     }
@@ -56,7 +53,7 @@ internal sealed class Backplane : IBackplane
     public TimeProvider Time => Node.Time;
 
     /// <summary>Looked up late, so that mapping a hub does not throw for a wrong setting of the node.</summary>
-    private PaxtorNode Node => services.GetNode(registration.Cluster).Node;
+    private PaxtorNode Node => field ??= services.GetNode(registration.Cluster).Node;
 
     public string NewInvocationId() => $"{invocationPrefix}-{Interlocked.Increment(ref lastInvocation)}";
 
@@ -84,10 +81,10 @@ internal sealed class Backplane : IBackplane
                     + "a viewer."
             );
         CounterBaselines.Register(BackplaneTelemetry.AddZeros);
-        ILogger log = Node.Loggers.CreateLogger(BackplaneTelemetry.LogCategory);
+        ILogger log = BackplaneTelemetry.LogOf(Node);
         Remoting remoting = node.Services.Remoting!;
         InstanceMesh mesh = new(registration.Name, remoting, Outbox, Inbox, drops, joined, log);
-        running = new Running(mesh, node.Loop, log);
+        running = new Running(mesh, node.Loop);
         remoting.Backplane = mesh;
         remoting.Members.Observe(mesh.Refresh);
         node.Services.Sessions.Record = node.Services.Sessions.Record with { Backplane = registration.Name };
@@ -96,7 +93,6 @@ internal sealed class Backplane : IBackplane
         {
             timer.ArmTick(InstanceMesh.Tick);
             mesh.OnTick();
-            LogDrops(log);
         });
     }
 
@@ -109,8 +105,7 @@ internal sealed class Backplane : IBackplane
         Outbox.Close();
         Inbox.Close();
         joined.TrySetResult();
-        if (running is { } started)
-            drops.WriteTo(started.Log);
+        drops.Flush();
     }
 
     /// <summary>
@@ -135,20 +130,12 @@ internal sealed class Backplane : IBackplane
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            BackplaneTelemetry.LogNotStarted(node.Loggers.CreateLogger(BackplaneTelemetry.LogCategory), e);
+            BackplaneTelemetry.LogNotStarted(BackplaneTelemetry.LogOf(node), e);
             // A node that has run closes its backplane itself, after its last messages.
             if (running is null)
                 Close();
         }
     }
 
-    private void LogDrops(ILogger log)
-    {
-        if (quietTicks > 0)
-            quietTicks--;
-        else if (drops.WriteTo(log))
-            quietTicks = QuietTicks;
-    }
-
-    private sealed record Running(InstanceMesh Mesh, EventLoop Loop, ILogger Log);
+    private sealed record Running(InstanceMesh Mesh, EventLoop Loop);
 }

@@ -95,7 +95,7 @@ internal sealed class RemoteClients(Backplane backplane, ulong hub, IHubProtocol
         }
 
         if (answer is not null)
-            return answer.Error.Length > 0 ? CompletionMessage.WithError(id, answer.Error) : Parse(answer, id, type);
+            return answer.Completion is [] ? CompletionMessage.WithError(id, answer.Error) : Parse(answer, id, type);
         throw new IOException(
             request.Unanswered is { } instances
                 ? $"Connection '{connection}' does not exist, or is on an instance that does not answer: {instances}."

@@ -143,34 +143,28 @@ internal sealed class BackplaneInbox(DropLog drops)
         Task<CompletionMessage?> result
     )
     {
-        string error = "Connection disconnected.";
+        CompletionMessage? completion = await result.ConfigureAwait(false);
+        AnswerFrame found = new() { Request = request, HasConnection = true };
+        if (completion is not { HasResult: true })
+        {
+            string? error = completion is null ? "Connection disconnected." : completion.Error;
+            Answer(to, found with { Error = MessageLimits.Cut(error) ?? "" });
+            return;
+        }
+
         try
         {
-            if (await result.ConfigureAwait(false) is { } completion)
-            {
-                to.Send(FrameWriter.Write(completion, (writer, message) =>
-                    {
-                        new AnswerFrame { Request = request, HasConnection = true }.Write(writer);
-                        writer.WritePayload(AnswerFrame.CompletionField, protocol, message);
-                    }));
-                return;
-            }
+            to.Send(FrameWriter.Write(found, (writer, answer) =>
+                {
+                    answer.Write(writer);
+                    writer.WritePayload(AnswerFrame.CompletionField, protocol, completion);
+                }));
         }
 #pragma warning disable CA1031 // The caller on the other instance gets it.
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            error = $"The client's result could not be returned to the calling instance. {e.Message}";
+            Answer(to, found with { Error = $"The client's result did not reach the calling instance. {e.Message}" });
         }
-
-        Answer(
-            to,
-            new AnswerFrame
-            {
-                Request = request,
-                HasConnection = true,
-                Error = error,
-            }
-        );
     }
 }

@@ -10,8 +10,6 @@ namespace Paxtor.AspNetCore.SignalR;
 /// <summary>The metrics, spans and log messages of the backplane, with event ids from 800.</summary>
 internal static partial class BackplaneTelemetry
 {
-    public const string LogCategory = "Paxtor.SignalR";
-
     private static readonly Meter Meter = PaxtorTelemetry.Meter;
 
     public static readonly Metric Sent = Meter.Counter(
@@ -25,6 +23,8 @@ internal static partial class BackplaneTelemetry
         "{message}",
         "SignalR messages that may not have reached an instance or a client, counted once for each."
     );
+
+    public static ILogger LogOf(PaxtorNode node) => node.Loggers.CreateLogger("Paxtor.SignalR");
 
     public static void CountDropped(DropReason reason, long count) => Dropped.Add(count, new("reason", reason.Tag));
 

@@ -1,16 +1,23 @@
 using Microsoft.Extensions.Logging;
+using Paxtor.Foundation.Boundary;
 
 namespace Paxtor.AspNetCore.SignalR;
 
-/// <summary>Counts each dropped message at once, and collects them for the log. Thread-safe.</summary>
-internal sealed class DropLog
+/// <summary>
+/// Counts each dropped message. It logs the first at once, and sums up those that follow. Thread-safe.
+/// </summary>
+/// <param name="node">Returns the node, for its log and its clock. It need not be running.</param>
+internal sealed class DropLog(Func<PaxtorNode> node)
 {
-    private readonly Lock gate = new();
-    private Dictionary<(string Recipient, DropReason Reason), (long Count, Exception? Error)> unlogged = [];
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
 
-    /// <param name="recipient">
-    /// An instance or the clients of a hub, but not one client, since each gets an entry.
-    /// </param>
+    private readonly Lock gate = new();
+    private readonly Dictionary<(string Recipient, DropReason Reason), (long Count, Exception? Error)> unlogged = [];
+
+    /// <summary>Ends the pause after the last entries. Null while a drop is logged at once.</summary>
+    private ITimer? pause;
+
+    /// <param name="recipient">An instance or the clients of a hub. Each gets its own entries.</param>
     /// <param name="reason">Why.</param>
     /// <param name="count">The number of messages. It may be zero.</param>
     /// <param name="error">The cause, if it is an exception.</param>
@@ -23,23 +30,38 @@ internal sealed class DropLog
         {
             long earlier = unlogged.GetValueOrDefault((recipient, reason)).Count;
             unlogged[(recipient, reason)] = (earlier + count, error);
+            if (pause is null)
+                WriteAndPause();
         }
     }
 
-    /// <summary>Logs the drops since the last call. Returns whether there were any.</summary>
-    public bool WriteTo(ILogger log)
+    /// <summary>Logs what is left, and ends the pause.</summary>
+    public void Flush()
     {
-        Dictionary<(string Recipient, DropReason Reason), (long Count, Exception? Error)> taken;
         lock (gate)
         {
-            if (unlogged.Count == 0)
-                return false;
-            taken = unlogged;
-            unlogged = [];
+            pause?.Dispose();
+            pause = null;
+            foreach (((string recipient, DropReason reason), (long count, Exception? error)) in unlogged)
+                BackplaneTelemetry.LogDropped(
+                    BackplaneTelemetry.LogOf(node()),
+                    error,
+                    count,
+                    recipient,
+                    reason.Explanation
+                );
+            unlogged.Clear();
         }
+    }
 
-        foreach (((string recipient, DropReason reason), (long count, Exception? error)) in taken)
-            BackplaneTelemetry.LogDropped(log, error, count, recipient, reason.Explanation);
-        return true;
+    private void WriteAndPause()
+    {
+        lock (gate)
+        {
+            bool hasDrops = unlogged.Count > 0;
+            Flush();
+            if (hasDrops)
+                pause = Detached.CreateTimer(node().Time, _ => WriteAndPause(), null, Interval);
+        }
     }
 }

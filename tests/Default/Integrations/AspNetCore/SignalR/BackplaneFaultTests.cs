@@ -1,0 +1,327 @@
+using Microsoft.AspNetCore.SignalR;
+using Microsoft.AspNetCore.SignalR.Protocol;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using Paxtor.AspNetCore.SignalR;
+using Paxtor.Loop;
+using Paxtor.Processes;
+
+namespace Paxtor.AspNetCore.Tests.SignalR;
+
+/// <summary>
+/// Instances and clients that are slow, gone, new or different cost only themselves, and never silently.
+/// </summary>
+public sealed class BackplaneFaultTests : BackplaneCluster
+{
+    private static readonly object[] Megabyte = [new string('x', 1 << 20)];
+
+    private readonly ManualResetEventSlim thaw = new();
+
+    public override async ValueTask DisposeAsync()
+    {
+        thaw.Set();
+        await base.DisposeAsync();
+        thaw.Dispose();
+    }
+
+    [Fact]
+    public async Task AStuckInstance_DelaysNobody_LosesWhatExceedsItsBuffer_AndShowsInHealth()
+    {
+        (IHost sender, IHost fast, IHost stuck) = (await StartAsync("a"), await StartAsync("b"), await StartAsync("c"));
+        FakeConnection quick = await ConnectAsync(fast, "quick");
+        FakeConnection slow = await ConnectAsync(stuck, "slow");
+        slow.OnWrite = Freeze;
+        string[] sent = Numbers(40);
+        foreach (string method in sent)
+        {
+            Assert.True(HubOf(sender).SendAllAsync(method, Megabyte).IsCompletedSuccessfully);
+            await quick.UntilAsync(method);
+        }
+
+        await HubOf(sender).AddToGroupAsync("quick", "group").WaitAsync(Wait.Limit);
+        await AdvanceUntilAsync(() => NodeOf(sender).ReachProblem is not null);
+        HealthReportEntry health = await HealthOfAsync(sender);
+        Assert.Equal(HealthStatus.Degraded, health.Status);
+        Assert.Contains($"{NodeOf(stuck).Name} at 127.0.0.1:", health.Description, StringComparison.Ordinal);
+
+        thaw.Set();
+        await DrainAsync(sender);
+        Assert.Equal(sent, quick.Methods);
+        Assert.Equal(sent[..31], slow.Methods);
+        await AdvanceUntilAsync(() => NodeOf(sender).ReachProblem is null && LoggedDrops("MiB are waiting") >= 9);
+        Assert.Equal(9, LoggedDrops(NodeOf(stuck).Name));
+    }
+
+    [Fact]
+    public async Task AGroupChange_ThatAStuckInstanceDoesNotAnswer_Fails()
+    {
+        (IHost sender, IHost stuck) = (await StartAsync("a"), await StartAsync("b"));
+        FakeConnection client = await ConnectAsync(stuck, "client");
+        client.OnWrite = Freeze;
+        await HubOf(sender).SendAllAsync("first", []);
+        Task change = HubOf(sender).RemoveFromGroupAsync("client", "admins");
+        await AdvanceUntilAsync(() => change.IsCompleted);
+        NodeUnreachableException error = await Assert.ThrowsAsync<NodeUnreachableException>(() => change);
+        Assert.Contains(NodeOf(stuck).Name, error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task ASlowClient_DelaysNobody_AndLosesWhatExceedsItsBuffer()
+    {
+        (IHost sender, IHost receiver) = (await StartAsync("a"), await StartAsync("b"));
+        TaskCompletionSource reads = new();
+        FakeConnection quick = await ConnectAsync(receiver, "quick");
+        FakeConnection[] slow = [await ConnectAsync(receiver, "remote"), await ConnectAsync(sender, "local")];
+        Array.ForEach(slow, client => client.OnWrite = () => reads.Task);
+        string[] sent = Numbers(40);
+        foreach (string method in sent)
+        {
+            Assert.True(HubOf(sender).SendAllAsync(method, Megabyte).IsCompletedSuccessfully);
+            await DrainAsync(sender);
+        }
+
+        Assert.Equal(sent, quick.Methods);
+        reads.SetResult();
+        await Task.WhenAll(slow.Select(client => client.UntilAsync(sent[32])));
+        await HubOf(sender).SendAllAsync("last", []);
+        await Task.WhenAll(slow.Select(static client => client.UntilAsync("last")));
+        Assert.All(slow, client => Assert.Equal([.. sent[..33], "last"], client.Methods));
+        await AdvanceUntilAsync(() => LoggedDrops("does not read fast enough") >= 14);
+        Assert.Equal(14, LoggedDrops(""));
+    }
+
+    [Fact]
+    public async Task ASendToALocalConnection_WaitsBehindItsEarlierMessages_AndHasNoSizeLimit()
+    {
+        IHost host = await StartAsync("a");
+        TaskCompletionSource reads = new();
+        FakeConnection client = await ConnectAsync(host, "client");
+        client.OnWrite = () => reads.Task;
+        await HubOf(host).SendAllAsync("1", []);
+        await HubOf(host).SendAllAsync("2", []);
+        Task direct = HubOf(host).SendConnectionAsync("client", "3", [new string('x', 9 << 20)]);
+        Assert.False(direct.IsCompleted);
+        reads.SetResult();
+        await direct.WaitAsync(Wait.Limit);
+        Assert.Equal(["1", "2", "3"], client.Methods);
+    }
+
+    [Fact]
+    public async Task ConcurrentSenders_EachStayInOrder_AtClientsThatOftenWait()
+    {
+        IHost[] hosts = [await StartAsync("a"), await StartAsync("b")];
+        FakeConnection[] clients = [await ConnectAsync(hosts[0], "one"), await ConnectAsync(hosts[1], "two")];
+        foreach (FakeConnection client in clients)
+            client.OnWrite = () => client.Received.Count % 7 == 0 ? Task.Run(static () => { }) : Task.CompletedTask;
+        string[] sent = Numbers(2_000);
+        await Parallel.ForAsync(0, 4, new ParallelOptions { MaxDegreeOfParallelism = 4 }, async (sender, token) =>
+        {
+            foreach (string number in sent)
+                await HubOf(hosts[sender % 2]).SendAllAsync($"{sender}:{number}", [], token);
+        });
+
+        await Wait.UntilAsync(() => clients.All(static client => client.Received.Count == 8_000));
+        foreach (var ofSender in clients.SelectMany(static client => client.Methods.GroupBy(static m => m[0])))
+            Assert.Equal(sent, ofSender.Select(static method => method[2..]));
+    }
+
+    [Fact]
+    public async Task BrokenConnections_NeverRepeatOrReorder_AndAllLossesAreLogged()
+    {
+        (IHost sender, IHost receiver) = (await StartAsync("a"), await StartAsync("b"));
+        FakeConnection client = await ConnectAsync(receiver, "client");
+        Random random = new(1);
+        int sent = 0;
+        for (int round = 0; round < 20; round++)
+        {
+            Task broken = round % 2 == 0 ? BreakAsync(sender, receiver) : BreakAsync(receiver, sender);
+            for (int i = random.Next(200); i > 0; i--)
+                await HubOf(sender).SendAllAsync($"{++sent}", []);
+            await broken;
+            await Wait.RetryAsync(() => DrainAsync(sender), static e => e is NodeUnreachableException);
+        }
+
+        await HubOf(sender).SendAllAsync($"{++sent}", []);
+        await client.UntilAsync($"{sent}");
+        int[] numbers = Array.ConvertAll(client.Methods, int.Parse);
+        Assert.Equal(numbers.Distinct().Order(), numbers);
+        await AdvanceUntilAsync(() =>
+            LoggedDrops("before that instance confirmed") >= Math.Max(1, sent - numbers.Length)
+        );
+    }
+
+    [Fact]
+    public async Task AKilledInstance_FailsItsInvocations_AndWhatItHadNotConfirmedIsLogged()
+    {
+        (IHost sender, IHost victim) = (await StartAsync("a"), await StartAsync("b"));
+        FakeConnection client = await ConnectAsync(victim, "client");
+        client.OnWrite = Freeze;
+        Task<int> result = HubOf(sender).InvokeConnectionAsync<int>("client", "ask", [], CancellationToken.None);
+        await client.UntilAsync("ask");
+        await HubOf(sender).SendAllAsync("lost", []);
+
+        Cluster.Kill("b");
+
+        IOException error = await Assert.ThrowsAsync<IOException>(() => result.WaitAsync(Wait.Limit));
+        Assert.Contains(NodeOf(victim).Name, error.Message, StringComparison.Ordinal);
+        await AdvanceUntilAsync(() => LoggedDrops(NodeOf(victim).Name) == 2 && Log.Has("has lost its session"));
+        await DrainAsync(sender);
+        Assert.Equal(HealthStatus.Healthy, (await HealthOfAsync(sender)).Status);
+    }
+
+    [Fact]
+    public async Task ACutOffInstance_ServesItsOwnClients_ReportsTheOthers_AndRejoins()
+    {
+        (IHost other, IHost alone) = (await StartAsync("a"), await StartAsync("b"));
+        (FakeConnection far, FakeConnection near) = (
+            await ConnectAsync(other, "far"),
+            await ConnectAsync(alone, "near")
+        );
+        Cluster.CutOff("b");
+        await AdvanceUntilAsync(() => Log.Has($"do not reach {NodeOf(other).Name} at 127.0.0.1:"));
+        await HubOf(alone).SendAllAsync("during", []);
+        await Assert.ThrowsAsync<NodeUnreachableException>(() => HubOf(alone).AddToGroupAsync("far", "group"));
+
+        Cluster.Heal();
+        await AdvanceUntilAsync(() => NodeOf(alone).ReachProblem is null && LoggedDrops("There is no connection") == 2);
+        await HubOf(alone).SendAllAsync("after", []);
+        await DrainAsync(alone);
+        Assert.Equal(["after"], far.Methods);
+        Assert.Equal(["during", "after"], near.Methods);
+    }
+
+    [Fact]
+    public async Task InstancesThatComeAndGoInOrder_LoseNothing_AndWarnOfNothing()
+    {
+        IHost stable = await StartAsync("stable");
+        FakeConnection old = await ConnectAsync(stable, "old");
+        string[] rounds = Numbers(10);
+        foreach (string round in rounds)
+        {
+            IHost passing = await StartAsync("passing");
+            FakeConnection client = await ConnectAsync(passing, "new");
+            await HubOf(stable).SendConnectionAsync("new", "welcome", []);
+            await client.UntilAsync("welcome");
+            await HubOf(passing).SendAllAsync(round, []);
+            await passing.StopAsync();
+            Assert.Contains(round, old.Methods);
+            await DrainAsync(stable);
+        }
+
+        await stable.StopAsync();
+        Assert.Equal(rounds, old.Methods);
+        Assert.Empty(Warnings);
+    }
+
+    [Fact]
+    public async Task AToolThatNeverStartsItsHost_DeliversBeforeItExits()
+    {
+        FakeConnection client = await ConnectAsync(await StartAsync("web"), "client");
+        IHost tool = Build("tool");
+        string[] sent = Numbers(100);
+        foreach (string method in sent)
+            await HubOf(tool).SendAllAsync(method, []);
+        await DiscardAsync(tool);
+        Assert.Equal(sent, client.Methods);
+    }
+
+    [Fact]
+    public async Task ASendAfterTheNodeHasStopped_IsCountedAndLogged()
+    {
+        (IHost sender, IHost receiver) = (await StartAsync("a"), await StartAsync("b"));
+        await ConnectAsync(receiver, "client");
+        await DrainAsync(sender);
+        await NodeOf(sender).KillAsync();
+        await HubOf(sender).SendAllAsync("late", []);
+        await Log.UntilAsync("or has stopped");
+    }
+
+    [Fact]
+    public async Task AnIdleConnection_StaysOpen()
+    {
+        IHost[] hosts = [await StartAsync("a"), await StartAsync("b")];
+        await ConnectAsync(hosts[1], "client");
+        NodeLink link = NodeOf(hosts[0]).Remoting.LinkOf(NodeOf(hosts[1]).Name)!;
+        long connection = link.Epoch;
+        for (int minute = 0; minute < 20; minute++)
+            await Cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
+        Assert.Equal(connection, link.Epoch);
+    }
+
+    [Fact]
+    public async Task AClientWhoseProtocolTheSenderLacks_IsNotAborted_AndTheLogSaysWhy()
+    {
+        (IHost worker, IHost web) = (await StartAsync("a"), await StartAsync("b", s => s.AddMessagePackProtocol()));
+        FakeConnection json = await ConnectAsync(web, "json");
+        FakeConnection packed = await ConnectAsync(
+            web,
+            new FakeConnection("packed", null, new MessagePackHubProtocol())
+        );
+        await HubOf(worker).SendAllAsync("hello", []);
+        HubException error = await Assert.ThrowsAsync<HubException>(() =>
+            HubOf(worker).InvokeConnectionAsync<int>("packed", "ask", [], CancellationToken.None).WaitAsync(Wait.Limit)
+        );
+        Assert.Contains("Add the same hub protocols", error.Message, StringComparison.Ordinal);
+        Assert.Equal(["hello"], json.Methods);
+        Assert.Empty(packed.Methods);
+        await AdvanceUntilAsync(() => LoggedDrops("a messagepack client") == 2);
+    }
+
+    [Fact]
+    public async Task AConnectionThatThrows_CostsOnlyItsOwnMessage()
+    {
+        (IHost sender, IHost receiver) = (await StartAsync("a"), await StartAsync("b"));
+        FakeConnection[] clients = [await ConnectAsync(receiver, "one"), await ConnectAsync(receiver, "two")];
+        Array.ForEach(clients, static client => client.OnWrite = static () => throw new IOException("broken"));
+        await HubOf(sender).SendAllAsync("1", []);
+        await HubOf(sender).SendAllAsync("2", []);
+        await DrainAsync(sender);
+        Assert.All(clients, static client => Assert.Equal(["1", "2"], client.Methods));
+        await AdvanceUntilAsync(() => LoggedDrops("not be written") == 4);
+    }
+
+    [Fact]
+    public async Task AMessageThatIsTooLargeOrUnserializable_Throws_AndReachesNobody()
+    {
+        (IHost sender, IHost receiver) = (await StartAsync("a"), await StartAsync("b"));
+        FakeConnection[] clients = [await ConnectAsync(sender, "local"), await ConnectAsync(receiver, "remote")];
+        await Assert.ThrowsAsync<LimitReachedException>(() =>
+            HubOf(sender).SendAllAsync("large", [new string('x', BackplaneLimits.MessageBytes)])
+        );
+        await Assert.ThrowsAsync<NotSupportedException>(() => HubOf(sender).SendAllAsync("type", [typeof(int)]));
+        await HubOf(sender).SendAllAsync("largest", [new string('x', BackplaneLimits.MessageBytes - 200)]);
+        await DrainAsync(sender);
+        Assert.All(clients, static client => Assert.Equal(["largest"], client.Methods));
+    }
+
+    [Fact]
+    public async Task AFrameOfANewerVersion_IsLogged_AndLaterOnesArrive()
+    {
+        (IHost sender, IHost receiver) = (await StartAsync("a"), await StartAsync("b"));
+        FakeConnection client = await ConnectAsync(receiver, "client");
+        sender.Services.GetRequiredService<Backplane>().Send([(byte)ProcessFrameKind.Backplane, 99, 1, 2]);
+        await HubOf(sender).SendAllAsync("next", []);
+        await client.UntilAsync("next");
+        await sender.StopAsync();
+        await AdvanceUntilAsync(() => LoggedDrops("could not be read") == 1);
+        Assert.Equal(1, LoggedDrops(""));
+    }
+
+    private static string[] Numbers(int count) => [.. Enumerable.Range(1, count).Select(static n => $"{n}")];
+
+    private static Task BreakAsync(IHost from, IHost to)
+    {
+        Remoting remoting = NodeOf(from).Remoting;
+        return remoting.Loop.RunOnLoopAsync(() =>
+            remoting.Network.Close(remoting.LinkOf(NodeOf(to).Name)!.Peer!.Value)
+        );
+    }
+
+    /// <summary>Blocks the thread that handles all frames of an instance.</summary>
+    private Task Freeze()
+    {
+        thaw.Wait(Wait.Limit);
+        return Task.CompletedTask;
+    }
+}
