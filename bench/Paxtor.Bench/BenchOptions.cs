@@ -11,6 +11,7 @@ internal sealed record BenchOptions
 
     /// <summary>
     /// The numbers of concurrent callers, each with a line of its table. Null for the usual ones of the suite.
+    /// For <c>signalr</c>: the numbers of messages in flight.
     /// </summary>
     public int[]? Callers { get; init; }
 
@@ -98,7 +99,10 @@ internal sealed record BenchOptions
     /// <summary>How long the suites <c>postgres</c> and <c>queue</c> hold a transaction open, in seconds.</summary>
     public TimeSpan Hold { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>How many locks <c>postgres</c> acquires and releases in a second meanwhile.</summary>
+    /// <summary>
+    /// How many locks <c>postgres</c> acquires and releases in a second meanwhile.
+    /// For <c>signalr</c>: the messages a second at which it measures latency.
+    /// </summary>
     public int Rate { get; init; } = 100;
 
     /// <summary>

@@ -18,6 +18,7 @@ using Paxtor.Bench.Postgres;
 using Paxtor.Bench.Processes;
 using Paxtor.Bench.Queues;
 using Paxtor.Bench.Reporting;
+using Paxtor.Bench.SignalR;
 using Paxtor.Bench.State;
 using Paxtor.Bench.Topics;
 using Paxtor.Bench.Ttl;
@@ -54,6 +55,8 @@ switch (args)
         return await KeysNode.RunAsync(args);
     case [TopicNode.Verb, ..]:
         return await TopicNode.RunAsync(args);
+    case [PaxtorInstance.Verb, ..]:
+        return PaxtorInstance.Run(args);
     case [PaxtorQueue.Verb, ..]:
         return await PaxtorQueue.RunAsync(args);
     case [CloudProcess.Verb, ..]:
@@ -79,6 +82,7 @@ ISuite[] suites =
     new KeysSuite(),
     new StateSuite(),
     new TopicsSuite(),
+    new SignalRSuite(),
     new QueueSuite(),
     new PoolSuite(),
     new CommandsSuite(),

@@ -3,15 +3,14 @@ using Paxtor.Bench.Nodes;
 
 namespace Paxtor.Bench.Peers;
 
-/// <summary>One Redis that syncs every write to disk.</summary>
+/// <summary>One Redis that syncs every write to disk, or else stores nothing.</summary>
 internal sealed class RedisServer : IAsyncDisposable
 {
     private readonly string folder = Directory.CreateTempSubdirectory("paxtor-bench-").FullName;
     private readonly int port = FreePorts.Find(1)[0];
-    private readonly ChildProcess process;
 
-    public RedisServer(string program) =>
-        process = ChildProcess.StartQuiet(
+    public RedisServer(string program, bool isDurable = true) =>
+        Process = ChildProcess.StartQuiet(
             program,
             "--port",
             port.ToString(CultureInfo.InvariantCulture),
@@ -22,17 +21,19 @@ internal sealed class RedisServer : IAsyncDisposable
             "--save",
             "",
             "--appendonly",
-            "yes",
+            isDurable ? "yes" : "no",
             "--appendfsync",
             "always"
         );
+
+    public ChildProcess Process { get; }
 
     public Target Target => Target.Redis(port);
 
     public async ValueTask DisposeAsync()
     {
-        process.Kill();
-        await process.DisposeAsync();
+        Process.Kill();
+        await Process.DisposeAsync();
         Directory.Delete(folder, recursive: true);
     }
 }

@@ -20,10 +20,14 @@ internal sealed class Report(BenchOptions options)
         Print(name, $"{title} ({Transport}; {Disk})", rows, columns);
 
     /// <summary>Adds rows that the suite has formatted itself.</summary>
-    public void AddText<T>(string name, string title, IReadOnlyList<T> rows, string text)
+    public void AddText<T>(string name, string title, IReadOnlyList<T> rows, string text) =>
+        AddTextWithOwnNetwork(name, $"{title} ({Transport}; {Disk})", rows, text);
+
+    /// <summary>Adds formatted rows of a measurement that has a network of its own, which its title names.</summary>
+    public void AddTextWithOwnNetwork<T>(string name, string title, IReadOnlyList<T> rows, string text)
     {
         suites[name] = rows;
-        Console.WriteLine($"{title} ({Transport}; {Disk})\n{text}\n");
+        Console.WriteLine($"{title}\n{text}\n");
     }
 
     /// <summary>Adds a table of a measurement that does not use the disk.</summary>
