@@ -32,7 +32,6 @@ internal sealed class Backplane : IBackplane
     /// <summary>Keeps invocation ids unique among instances, without telling clients the node's name.</summary>
     private readonly string invocationPrefix = RandomNumberGenerator.GetHexString(16);
     private long lastInvocation;
-    private bool isNodeRequested;
     private volatile Running? running;
 
     public Backplane(BackplaneRegistration registration, IServiceProvider services)
@@ -57,20 +56,19 @@ internal sealed class Backplane : IBackplane
 
     public string NewInvocationId() => $"{invocationPrefix}-{Interlocked.Increment(ref lastInvocation)}";
 
-    /// <summary>Sends a frame to all other instances, without waiting.</summary>
-    public void Send(byte[] frame, BackplaneRequest? request = null)
+    /// <summary>Sends a frame to all other instances. The task waits for none of them.</summary>
+    /// <returns>A task that is complete, unless the node has yet to start.</returns>
+    public Task SendAsync(byte[] frame, BackplaneRequest? request = null)
     {
-        StartNode();
         Outbox.Send(frame, request);
+        return StartNodeAsync();
     }
 
-    /// <summary>
-    /// Waits until the other instances send their messages here, or have had their time. Never throws.
-    /// </summary>
-    public Task WhenJoinedAsync()
+    /// <summary>Waits until the other instances send their messages here, or have had their time.</summary>
+    public async Task WhenJoinedAsync()
     {
-        StartNode();
-        return joined.Task;
+        await StartNodeAsync().ConfigureAwait(false);
+        await joined.Task.ConfigureAwait(false);
     }
 
     public void Start(NodeRuntime node)
@@ -109,32 +107,15 @@ internal sealed class Backplane : IBackplane
     }
 
     /// <summary>
-    /// A program that never starts its host gets a node with its first message, as with its first lock.
+    /// A program that never starts its host gets a node with its first message, as with its first lock. It must wait
+    /// for that node, which cannot start once the container is disposed, but not for the store, as the host would.
     /// </summary>
-    private void StartNode()
+    private Task StartNodeAsync()
     {
-        if (running is not null)
-            return;
-        PaxtorNode node = Node;
-        if (!Interlocked.Exchange(ref isNodeRequested, true))
-            _ = StartAsync(node);
-    }
-
-    private async Task StartAsync(PaxtorNode node)
-    {
-        try
-        {
-            await node.WhenStartedAsync(CancellationToken.None).ConfigureAwait(false);
-        }
-#pragma warning disable CA1031 // No sender waits for the start. The error is logged.
-        catch (Exception e)
-#pragma warning restore CA1031
-        {
-            BackplaneTelemetry.LogNotStarted(BackplaneTelemetry.LogOf(node), e);
-            // A node that has run closes its backplane itself, after its last messages.
-            if (running is null)
-                Close();
-        }
+        if (Node.Runtime is not null)
+            return Task.CompletedTask;
+        Task asByHost = Node.StartOnRequest!();
+        return asByHost.IsCompleted ? asByHost : Node.StartAsync(CancellationToken.None);
     }
 
     private sealed record Running(InstanceMesh Mesh, EventLoop Loop);

@@ -168,12 +168,17 @@ internal sealed class PaxtorHubLifetimeManager<THub> : HubLifetimeManager<THub>
     )
     {
         ArgumentNullException.ThrowIfNull(connectionId);
-        InvocationMessage invocation = new(backplane.NewInvocationId(), methodName, args);
-        CompletionMessage completion = await (
-            clients.Find(connectionId) is { } client
-                ? InvokeAsync(client, invocation, typeof(T), cancellationToken)
-                : remote.InvokeAsync(connectionId, invocation, typeof(T), cancellationToken)
-        ).ConfigureAwait(false);
+        string id = backplane.NewInvocationId();
+        InvocationMessage invocation = new(id, methodName, args);
+        Task<CompletionMessage?> answer = clients.Find(connectionId) is { } client
+            ? clients.Results.InvokeAsync(client, id, typeof(T), HubPayload.Of(client.Connection.Protocol, invocation))
+            : InvokeRemotelyAsync(connectionId, invocation, typeof(T));
+        using CancellationTokenRegistration cancelled = cancellationToken.UnsafeRegister(
+            _ => clients.Results.Cancel(id),
+            null
+        );
+        CompletionMessage completion = await answer.ConfigureAwait(false)
+            ?? throw new IOException($"Connection '{connectionId}' disconnected.");
         return completion.HasResult ? (T)completion.Result! : throw new HubException(completion.Error);
     }
 
@@ -193,9 +198,10 @@ internal sealed class PaxtorHubLifetimeManager<THub> : HubLifetimeManager<THub>
 
     private Task SendAsync(in Recipients recipients, string methodName, object?[] args)
     {
-        HubPayload payload = remote.Send(recipients, new InvocationMessage(methodName, args));
+        byte[] frame = remote.WriteSend(recipients, new InvocationMessage(methodName, args), out HubPayload payload);
+        Task sent = backplane.SendAsync(frame);
         clients.Deliver(recipients, payload);
-        return Task.CompletedTask;
+        return sent;
     }
 
     private Task ChangeGroupAsync(
@@ -212,21 +218,22 @@ internal sealed class PaxtorHubLifetimeManager<THub> : HubLifetimeManager<THub>
             : remote.ChangeGroupAsync(connectionId, groupName, removes, cancellationToken);
     }
 
-    private async Task<CompletionMessage> InvokeAsync(
-        HubClient client,
+    private async Task<CompletionMessage?> InvokeRemotelyAsync(
+        string connectionId,
         InvocationMessage invocation,
-        Type type,
-        CancellationToken cancellationToken
+        Type type
     )
     {
         string id = invocation.InvocationId!;
-        HubPayload payload = HubPayload.Of(client.Connection.Protocol, invocation);
-        Task<CompletionMessage?> answer = clients.Results.InvokeAsync(client, id, type, payload);
-        using CancellationTokenRegistration cancelled = cancellationToken.UnsafeRegister(
-            _ => clients.Results.Cancel(id),
-            null
-        );
-        return await answer.ConfigureAwait(false)
-            ?? throw new IOException($"Connection '{client.Connection.ConnectionId}' disconnected.");
+        Task<CompletionMessage?> endedHere = clients.Results.ExpectAsync(connectionId, id, type);
+        try
+        {
+            return await remote.InvokeAsync(connectionId, invocation, type, endedHere).ConfigureAwait(false)
+                ?? await endedHere.ConfigureAwait(false);
+        }
+        finally
+        {
+            clients.Results.Cancel(id);
+        }
     }
 }

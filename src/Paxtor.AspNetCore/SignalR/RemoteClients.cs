@@ -11,16 +11,16 @@ namespace Paxtor.AspNetCore.SignalR;
 /// <param name="protocols">Those that the hub supports. A client can have any of them.</param>
 internal sealed class RemoteClients(Backplane backplane, ulong hub, IHubProtocol[] protocols)
 {
-    /// <summary>Sends a message, and returns it serialized for the clients of this instance.</summary>
-    /// <exception cref="LimitReachedException">The message is too large. Nobody gets it.</exception>
-    public HubPayload Send(in Recipients recipients, InvocationMessage message)
+    /// <summary>Returns the frame of a message, whose bytes also serve the clients of this instance.</summary>
+    /// <exception cref="LimitReachedException">The message is too large.</exception>
+    public byte[] WriteSend(in Recipients recipients, InvocationMessage message, out HubPayload payload)
     {
         byte[] frame = FrameWriter.Write((Sender: this, recipients, message), static (writer, send) =>
             send.Sender.WriteSend(writer, send.recipients, send.message)
         );
-        backplane.Send(frame);
         // After the kinds of the link and of the backplane.
-        return HubPayload.Read(frame, SendFrame.Read(frame.AsSpan(2)).Payloads);
+        payload = HubPayload.Read(frame, SendFrame.Read(frame.AsSpan(2)).Payloads);
+        return frame;
     }
 
     /// <summary>Completes when the change is made, or when no instance has the connection.</summary>
@@ -38,7 +38,8 @@ internal sealed class RemoteClients(Backplane backplane, ulong hub, IHubProtocol
         try
         {
             GroupChangeFrame change = new(hub, request.Id, connection, group, removes);
-            backplane.Send(FrameWriter.Write(change, static (writer, frame) => frame.Write(writer)), request);
+            byte[] frame = FrameWriter.Write(change, static (writer, content) => content.Write(writer));
+            await backplane.SendAsync(frame, request).ConfigureAwait(false);
             InstanceAnswer? answer = await request
                 .Answer.WaitAsync(BackplaneLimits.GroupChangeTimeout, backplane.Time, cancellationToken)
                 .ConfigureAwait(false);
@@ -62,18 +63,20 @@ internal sealed class RemoteClients(Backplane backplane, ulong hub, IHubProtocol
             );
     }
 
-    /// <summary>Returns a client's answer. Its errors and exceptions are those of the Redis backplane.</summary>
+    /// <summary>
+    /// Returns a client's answer, with the errors and exceptions of the Redis backplane. Returns null if the invocation
+    /// is given up first.
+    /// </summary>
     /// <exception cref="IOException">No instance that answers has the connection.</exception>
-    public async Task<CompletionMessage> InvokeAsync(
+    public async Task<CompletionMessage?> InvokeAsync(
         string connection,
         InvocationMessage invocation,
         Type type,
-        CancellationToken cancellationToken
+        Task givenUp
     )
     {
         string id = invocation.InvocationId!;
         BackplaneRequest request = backplane.Outbox.Begin();
-        InstanceAnswer? answer;
         try
         {
             byte[] frame = FrameWriter.Write(invocation, (writer, message) =>
@@ -81,20 +84,19 @@ internal sealed class RemoteClients(Backplane backplane, ulong hub, IHubProtocol
                 new InvokeFrame(hub, request.Id, connection, id).Write(writer);
                 WritePayloads(writer, InvokeFrame.PayloadsField, message);
             });
-            backplane.Send(frame, request);
-            answer = await request.Answer.WaitAsync(cancellationToken).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
-        {
-            backplane.Send(FrameWriter.Write(new CancelInvokeFrame(hub, id), static (w, cancel) => cancel.Write(w)));
-            return CompletionMessage.WithError(id, ClientResults.CancelledError);
+            await backplane.SendAsync(frame, request).ConfigureAwait(false);
+            if (await Task.WhenAny(request.Answer, givenUp).ConfigureAwait(false) == givenUp)
+            {
+                backplane.Outbox.Send(FrameWriter.Write(new CancelInvokeFrame(hub, id), static (w, c) => c.Write(w)));
+                return null;
+            }
         }
         finally
         {
             backplane.Outbox.End(request);
         }
 
-        if (answer is not null)
+        if (await request.Answer.ConfigureAwait(false) is { } answer)
             return answer.Completion is [] ? CompletionMessage.WithError(id, answer.Error) : Parse(answer, id, type);
         throw new IOException(
             request.Unanswered is { } instances

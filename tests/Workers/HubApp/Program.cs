@@ -3,16 +3,14 @@ using Microsoft.AspNetCore.SignalR;
 using Paxtor;
 
 // An ordinary application with a hub, for the tests of the backplane. --engine=postgres or etcd selects that engine.
-// With --announce=TEXT it is a tool without a web server, which sends that text to all clients and exits.
+// With --announce=TEXT it is a tool that never starts its host and only sends that text to all clients.
 
 if (new ConfigurationBuilder().AddCommandLine(args).Build()["announce"] is { } announcement)
 {
     HostApplicationBuilder toolBuilder = Host.CreateApplicationBuilder(args);
     AddShared(toolBuilder);
     using IHost tool = toolBuilder.Build();
-    await tool.StartAsync();
     await tool.Services.GetRequiredService<IHubContext<RoomHub, IListener>>().Clients.All.Line(announcement, 1, "");
-    await tool.StopAsync();
     return;
 }
 

@@ -3,15 +3,23 @@ using Microsoft.AspNetCore.SignalR.Protocol;
 
 namespace Paxtor.AspNetCore.SignalR;
 
-/// <summary>The results that clients of one hub on this instance owe, by invocation id. Thread-safe.</summary>
+/// <summary>The results of one hub's clients for which this instance waits, by invocation id. Thread-safe.</summary>
 internal sealed class ClientResults
 {
     /// <summary>SignalR's own text for the <c>HubException</c> of a cancelled invocation.</summary>
-    public const string CancelledError = "Invocation canceled by the server.";
+    private const string CancelledError = "Invocation canceled by the server.";
 
     private readonly ConcurrentDictionary<string, Invocation> awaited = new(StringComparer.Ordinal);
 
-    /// <summary>Sends an invocation to a client, and waits for its answer.</summary>
+    /// <summary>Registers an invocation. The task completes when it is answered or cancelled.</summary>
+    public Task<CompletionMessage?> ExpectAsync(string connectionId, string id, Type type)
+    {
+        Invocation invocation = new(connectionId, type);
+        awaited[id] = invocation;
+        return invocation.Answer.Task;
+    }
+
+    /// <summary>Sends an invocation to a client of this instance, and waits for its answer.</summary>
     /// <param name="client">The client.</param>
     /// <param name="id">The invocation id that the payload contains.</param>
     /// <param name="type">The type as which SignalR must read the result.</param>
@@ -19,15 +27,14 @@ internal sealed class ClientResults
     /// <returns>The answer or an error. Null if the client has disconnected.</returns>
     public async Task<CompletionMessage?> InvokeAsync(HubClient client, string id, Type type, HubPayload payload)
     {
-        Invocation invocation = new(client, type);
-        awaited[id] = invocation;
+        Task<CompletionMessage?> answer = ExpectAsync(client.Connection.ConnectionId, id, type);
         using CancellationTokenRegistration aborted = client.Connection.ConnectionAborted.UnsafeRegister(
             _ => End(id, null),
             null
         );
         if (client.Write(payload) is { } dropped)
             End(id, CompletionMessage.WithError(id, $"The invocation did not reach the client. {dropped.Explanation}"));
-        return await invocation.Answer.Task.ConfigureAwait(false);
+        return await answer.ConfigureAwait(false);
     }
 
     public Type? TypeOf(string id) => awaited.GetValueOrDefault(id)?.Type;
@@ -37,7 +44,7 @@ internal sealed class ClientResults
     {
         if (answer.InvocationId is not { } id || !awaited.TryGetValue(id, out Invocation? invocation))
             return;
-        if (!string.Equals(invocation.Client.Connection.ConnectionId, connectionId, StringComparison.Ordinal))
+        if (!string.Equals(invocation.ConnectionId, connectionId, StringComparison.Ordinal))
             throw new InvalidOperationException(
                 $"Connection ID '{connectionId}' is not valid for invocation ID '{id}'."
             );
@@ -47,11 +54,11 @@ internal sealed class ClientResults
     public void Cancel(string id) => End(id, CompletionMessage.WithError(id, CancelledError));
 
     /// <summary>SignalR does not abort a connection whose hub has thrown while it connected.</summary>
-    public void OnDisconnected(HubClient client)
+    public void OnDisconnected(string connectionId)
     {
         foreach ((string id, Invocation invocation) in awaited)
         {
-            if (invocation.Client == client)
+            if (string.Equals(invocation.ConnectionId, connectionId, StringComparison.Ordinal))
                 End(id, null);
         }
     }
@@ -62,7 +69,7 @@ internal sealed class ClientResults
             invocation.Answer.SetResult(answer);
     }
 
-    private sealed record Invocation(HubClient Client, Type Type)
+    private sealed record Invocation(string ConnectionId, Type Type)
     {
         public TaskCompletionSource<CompletionMessage?> Answer { get; } =
             new(TaskCreationOptions.RunContinuationsAsynchronously);

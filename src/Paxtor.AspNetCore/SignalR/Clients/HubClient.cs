@@ -36,8 +36,8 @@ internal sealed class HubClient(HubConnectionContext connection, string hub, Dro
     public DropReason? Write(HubPayload payload, TaskCompletionSource? written = null)
     {
         // SignalR would abort the connection.
-        if (!payload.HasProtocol(connection.Protocol.Name))
-            return Drop($"a {connection.Protocol.Name} client of {hub}", DropReason.MissingProtocol);
+        if (connection.Protocol is { } protocol && !payload.HasProtocol(protocol.Name))
+            return Drop($"a {protocol.Name} client of {hub}", DropReason.MissingProtocol);
 
         bool isFirst;
         bool isFull;

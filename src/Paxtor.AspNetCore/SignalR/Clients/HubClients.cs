@@ -49,7 +49,7 @@ internal sealed class HubClients(string hub, DropLog drops)
                 groups.Remove(group, client);
         }
 
-        Results.OnDisconnected(client);
+        Results.OnDisconnected(connection.ConnectionId);
     }
 
     /// <summary>Adds a connection to a group, or removes it. Returns false if this instance does not have it.</summary>

@@ -63,7 +63,4 @@ internal static partial class BackplaneTelemetry
             + "from here until it rejoins."
     )]
     public static partial void LogGone(ILogger log, string instance);
-
-    [LoggerMessage(804, LogLevel.Error, "SignalR messages reach no other instance, because the node has not started.")]
-    public static partial void LogNotStarted(ILogger log, Exception error);
 }

@@ -10,7 +10,8 @@ public sealed class BackplaneBrowserTests(Site site)
 {
     private const string Connect = """
         async transport => {
-            window.hub = new signalR.HubConnectionBuilder().withUrl("/hub", signalR.HttpTransportType[transport]).build();
+            const type = signalR.HttpTransportType[transport];
+            window.hub = new signalR.HubConnectionBuilder().withUrl("/hub", type).build();
             hub.on("Line", (sender, number) => {
                 const line = document.querySelector("ul").appendChild(document.createElement("li"));
                 line.textContent = `${sender} ${number}`;

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using Paxtor.Tests.PostgreSql;
 using Paxtor.Transport;
 
 namespace Paxtor.SignalR.Tests;

@@ -222,6 +222,8 @@ public sealed class BackplaneFaultTests : BackplaneCluster
         string[] sent = Numbers(100);
         foreach (string method in sent)
             await HubOf(tool).SendAllAsync(method, []);
+        // It could not start from a container that is being disposed.
+        Assert.NotNull(NodeOf(tool).Runtime);
         await DiscardAsync(tool);
         Assert.Equal(sent, client.Methods);
     }
@@ -300,7 +302,7 @@ public sealed class BackplaneFaultTests : BackplaneCluster
     {
         (IHost sender, IHost receiver) = (await StartAsync("a"), await StartAsync("b"));
         FakeConnection client = await ConnectAsync(receiver, "client");
-        sender.Services.GetRequiredService<Backplane>().Send([(byte)ProcessFrameKind.Backplane, 99, 1, 2]);
+        sender.Services.GetRequiredService<Backplane>().Outbox.Send([(byte)ProcessFrameKind.Backplane, 99, 1, 2]);
         await HubOf(sender).SendAllAsync("next", []);
         await client.UntilAsync("next");
         await sender.StopAsync();
