@@ -90,6 +90,14 @@ public readonly record struct Tally(int Count, long RecountedUpTo);
 
 public sealed class ChatHub : Microsoft.AspNetCore.SignalR.Hub;
 
+// Stands for the file that readers copy from samples/Caching.
+public static class PaxtorBackplaneExtensions
+{
+    public static ZiggyCreatures.Caching.Fusion.IFusionCacheBuilder WithPaxtorBackplane(
+        this ZiggyCreatures.Caching.Fusion.IFusionCacheBuilder builder
+    ) => builder;
+}
+
 public interface IRenderer
 {
     byte[] Render(int frame);
