@@ -15,9 +15,13 @@ builder.Services.AddPaxtorTopic<ChatLine>("chat.v1");
 WebApplication app = builder.Build();
 
 app.UseFileServer();
-app.MapGet("/lines", (string room, INames names, HttpContext http) =>
-    Fits(room, 30) ? Results.ServerSentEvents(ListenAsync(names.GetTopic<ChatLine>(room), http)) : Results.BadRequest()
-);
+app.MapGet("/lines", async (string room, INames names, CancellationToken aborted) =>
+{
+    if (!Fits(room, 30))
+        return Results.BadRequest();
+    var messages = await names.GetTopic<ChatLine>(room).SubscribeUntilShutdownAsync(aborted);
+    return Results.ServerSentEvents(messages.Select(ToEvent).Prepend(new(null, "joined")));
+});
 app.MapPost("/lines", async (string room, ChatLine line, INames names, CancellationToken aborted) =>
 {
     if (!Fits(room, 30) || !Fits(line.User, 30) || !Fits(line.Text, 500))
@@ -35,15 +39,8 @@ app.MapPost("/lines", async (string room, ChatLine line, INames names, Cancellat
 });
 await app.RunAsync();
 
-async IAsyncEnumerable<SseItem<ChatLine?>> ListenAsync(IPaxtorTopic<ChatLine> room, HttpContext http)
-{
-    // A shutdown would otherwise wait for this endless response.
-    using CancellationTokenRegistration stopping = app.Lifetime.ApplicationStopping.Register(http.Abort);
-    IAsyncEnumerable<PaxtorTopicMessage<ChatLine>> messages = await room.SubscribeAsync(http.RequestAborted);
-    yield return new(null, "joined");
-    await foreach (PaxtorTopicMessage<ChatLine> message in messages)
-        yield return message.IsGap ? new(null, "gap") : new(message.Value);
-}
+static SseItem<ChatLine?> ToEvent(PaxtorTopicMessage<ChatLine> message) =>
+    message.IsGap ? new(null, "gap") : new(message.Value);
 
 static bool Fits(string? text, int limit) => !string.IsNullOrWhiteSpace(text) && text.Length <= limit;
 

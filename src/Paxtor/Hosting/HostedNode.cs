@@ -52,6 +52,7 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
         Node = new PaxtorNode(settings, loggers, services) { StartOnRequest = StartEarlyAsync };
         // Tests often remove all hosted services, and NodeLifetime with them.
         lifetime?.ApplicationStarted.UnsafeRegister(_ => OnHostStarted(), null);
+        lifetime?.ApplicationStopping.UnsafeRegister(_ => Node.TopicShutdown.OnHostStopping(timeouts.Shutdown), null);
     }
 
     public PaxtorNode Node { get; }

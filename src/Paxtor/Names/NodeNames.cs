@@ -25,6 +25,9 @@ internal sealed class NodeNames : INames
     /// <summary>Starts the node, for calls before <see cref="Begin"/>.</summary>
     public Func<CancellationToken, Task>? Start { get; init; }
 
+    /// <summary>Null in the simulator, whose nodes have no host.</summary>
+    public TopicShutdown? Shutdown { get; set; }
+
     public TemporaryRegistry Temporary { get; }
 
     public PermanentRegistry Permanent { get; }

@@ -68,7 +68,12 @@ public sealed class PaxtorNode : IAsyncDisposable
         this.settings = settings;
         this.loggers = GuardedLoggerFactory.Of(loggers);
         deferredProcesses = new DeferredProcesses(AwaitStartAsync, settings.Cluster, settings.Name);
-        deferredNames = new NodeNames(settings.Declarations, deferredProcesses) { Start = AwaitStartAsync };
+        TopicShutdown = new TopicShutdown(this.loggers.CreateLogger("Paxtor.Names"));
+        deferredNames = new NodeNames(settings.Declarations, deferredProcesses)
+        {
+            Start = AwaitStartAsync,
+            Shutdown = TopicShutdown,
+        };
         deferredLocks = new DeferredLocks(AwaitStartAsync);
         Admin = new ClusterAdmin(this, settings, () => Started, this.loggers.CreateLogger("Paxtor.Audit"));
         Quorum = new PaxtorQuorum(() => Started);
@@ -110,6 +115,8 @@ public sealed class PaxtorNode : IAsyncDisposable
 
     /// <summary>Starts a node as its host would, for a request that comes first.</summary>
     internal Func<Task>? StartOnRequest { get; init; }
+
+    internal TopicShutdown TopicShutdown { get; }
 
     /// <summary>The commands of operators.</summary>
     internal ClusterAdmin Admin { get; }
@@ -344,6 +351,7 @@ public sealed class PaxtorNode : IAsyncDisposable
             begun = starting;
         }
 
+        TopicShutdown.OnNodeStopping();
         if (begun is null)
         {
             if (first)
@@ -435,6 +443,7 @@ public sealed class PaxtorNode : IAsyncDisposable
         {
             NodeRuntime started = new(settings, loggers);
             await started.StartAsync(services, cancellationToken).ConfigureAwait(false);
+            started.Names.Public.Shutdown = TopicShutdown;
             Volatile.Write(ref runtime, started);
             deferredLocks.Begin(started.Services.Locks);
             deferredProcesses.Begin(started.Processes);

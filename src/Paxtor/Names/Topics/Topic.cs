@@ -50,6 +50,39 @@ internal sealed class Topic<T> : IPaxtorTopic<T>
         CancellationToken cancellationToken = default
     )
     {
+        TopicReader<T> reader = await JoinAsync(cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
+        return reader.ReadAllAsync(() => names.Shutdown?.Watch(Name), cancellationToken);
+    }
+
+    public async Task<IAsyncEnumerable<PaxtorTopicMessage<T>>> SubscribeUntilShutdownAsync(
+        CancellationToken cancellationToken = default
+    )
+    {
+        CancellationToken shutdown = names.Shutdown?.Begun ?? CancellationToken.None;
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(
+            shutdown,
+            cancellationToken
+        );
+        try
+        {
+            TopicReader<T> reader = await JoinAsync(either.Token).ConfigureAwait(OwnContext.IsCurrent);
+            return reader.ReadUntilAsync(shutdown, cancellationToken);
+        }
+        catch (Exception e) when (TopicShutdown.IsInterruption(e, either.Token))
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return AsyncEnumerable.Empty<PaxtorTopicMessage<T>>();
+        }
+    }
+
+    public Task AddSubscriberAsync<TContract>(LockKey key, CancellationToken cancellationToken = default)
+        where TContract : class => SetSubscribedAsync<TContract>(key, isSubscribed: true, cancellationToken);
+
+    public Task RemoveSubscriberAsync<TContract>(LockKey key, CancellationToken cancellationToken = default)
+        where TContract : class => SetSubscribedAsync<TContract>(key, isSubscribed: false, cancellationToken);
+
+    private async Task<TopicReader<T>> JoinAsync(CancellationToken cancellationToken)
+    {
         NameService service = await names.StartedAsync(cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
         using TopicRetries retries = new(service, Name, service.Node);
         while (true)
@@ -62,7 +95,7 @@ internal sealed class Topic<T> : IPaxtorTopic<T>
                 );
                 TopicReader<T> reader = new((TopicFeeds<T>)service.Topics[declared], Key, new(head, head));
                 reader.Join();
-                return reader.ReadAllAsync(cancellationToken);
+                return reader;
             }
             catch (Exception e)
                 when (e
@@ -80,12 +113,6 @@ internal sealed class Topic<T> : IPaxtorTopic<T>
             }
         }
     }
-
-    public Task AddSubscriberAsync<TContract>(LockKey key, CancellationToken cancellationToken = default)
-        where TContract : class => SetSubscribedAsync<TContract>(key, isSubscribed: true, cancellationToken);
-
-    public Task RemoveSubscriberAsync<TContract>(LockKey key, CancellationToken cancellationToken = default)
-        where TContract : class => SetSubscribedAsync<TContract>(key, isSubscribed: false, cancellationToken);
 
     private async Task SetSubscribedAsync<TContract>(
         LockKey key,

@@ -34,7 +34,10 @@ internal sealed class TopicReader<T>(TopicFeeds<T> feeds, LockKey key, TopicProg
             ? default
             : joined.Log.WaitAsync(progress.Offered, cancellationToken);
 
+    /// <param name="watch">Called as each enumeration begins. Its result is disposed when the loop is left.</param>
+    /// <param name="cancellationToken">Cancels the enumeration.</param>
     public async IAsyncEnumerable<PaxtorTopicMessage<T>> ReadAllAsync(
+        Func<IDisposable?>? watch,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
@@ -42,6 +45,7 @@ internal sealed class TopicReader<T>(TopicFeeds<T> feeds, LockKey key, TopicProg
             throw new InvalidOperationException("Another loop reads this subscription. Call SubscribeAsync for each.");
         try
         {
+            using IDisposable? watched = watch?.Invoke();
             Join();
             while (true)
             {
@@ -61,6 +65,37 @@ internal sealed class TopicReader<T>(TopicFeeds<T> feeds, LockKey key, TopicProg
         {
             Dispose();
             Volatile.Write(ref isRead, false);
+        }
+    }
+
+    /// <param name="shutdown">Completes the enumeration without an exception.</param>
+    /// <param name="cancellationToken">Cancels the enumeration.</param>
+    public async IAsyncEnumerable<PaxtorTopicMessage<T>> ReadUntilAsync(
+        CancellationToken shutdown,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(
+            shutdown,
+            cancellationToken
+        );
+        IAsyncEnumerator<PaxtorTopicMessage<T>> messages = ReadAllAsync(watch: null, either.Token)
+            .GetAsyncEnumerator(either.Token);
+        await using ConfiguredAsyncDisposable subscription = messages.ConfigureAwait(OwnContext.IsCurrent);
+        while (true)
+        {
+            try
+            {
+                if (!await messages.MoveNextAsync().ConfigureAwait(OwnContext.IsCurrent))
+                    yield break;
+            }
+            catch (Exception e) when (TopicShutdown.IsInterruption(e, either.Token))
+            {
+                cancellationToken.ThrowIfCancellationRequested();
+                yield break;
+            }
+
+            yield return messages.Current;
         }
     }
 
