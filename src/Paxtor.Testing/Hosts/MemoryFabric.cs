@@ -24,7 +24,9 @@ internal sealed class MemoryFabric
     public void Post<T>(EventLoop to, Action<T> action, T state)
     {
         Interlocked.Increment(ref posts);
-        to.Post(action, state);
+        // Otherwise a node's first frames could overtake the news of their connection, and be lost.
+        lock (gate)
+            to.Post(action, state);
     }
 
     /// <summary>Adds a node, and connects it to the nodes that want it.</summary>
@@ -86,12 +88,18 @@ internal sealed class MemoryFabric
     }
 
     /// <summary>Ends the connection that a node wanted. It begins again if the other node wants it, too.</summary>
-    public void HangUp(MemoryNetwork from, string to)
+    /// <param name="from">The node.</param>
+    /// <param name="to">The other node.</param>
+    /// <param name="known">
+    /// The connection that the node has, or null. If it also ended a newer one, two nodes that want each other would
+    /// answer each loss with the next.
+    /// </param>
+    public void HangUp(MemoryNetwork from, string to, MemoryLink? known)
     {
         lock (gate)
         {
             wanted.Remove((from.LocalName, to));
-            Break(link => link.Joins(from) && link.Other(from).LocalName == to);
+            Break(link => ReferenceEquals(link, known));
             ConnectWanted();
         }
     }

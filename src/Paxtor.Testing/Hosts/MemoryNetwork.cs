@@ -47,7 +47,7 @@ internal sealed class MemoryNetwork(MemoryFabric fabric, EventLoop loop, string 
     public void Close(PeerId peer)
     {
         loop.AssertCurrent();
-        fabric.HangUp(this, NameOf(peer));
+        fabric.HangUp(this, NameOf(peer), peers[peer.Index].Link);
     }
 
     public string NameOf(PeerId peer) => peers[peer.Index].Name;
