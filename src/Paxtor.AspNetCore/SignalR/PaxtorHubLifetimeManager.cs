@@ -85,7 +85,9 @@ internal sealed class PaxtorHubLifetimeManager<THub> : HubLifetimeManager<THub>
             return SendAsync(new Recipients(Audience.Connections, [connectionId], []), methodName, args);
         HubPayload payload = HubPayload.Of(client.Connection.Protocol, new InvocationMessage(methodName, args));
         TaskCompletionSource written = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        return client.Write(payload, written) is null ? written.Task.WaitAsync(cancellationToken) : Task.CompletedTask;
+        return client.Write(payload, atOnce: true, written) is null
+            ? written.Task.WaitAsync(cancellationToken)
+            : Task.CompletedTask;
     }
 
     public override Task SendConnectionsAsync(
@@ -200,7 +202,7 @@ internal sealed class PaxtorHubLifetimeManager<THub> : HubLifetimeManager<THub>
     {
         byte[] frame = remote.WriteSend(recipients, new InvocationMessage(methodName, args), out HubPayload payload);
         Task sent = backplane.SendAsync(frame);
-        clients.Deliver(recipients, payload);
+        clients.Deliver(recipients, payload, atOnce: true);
         return sent;
     }
 

@@ -1,24 +1,34 @@
+using System.Buffers;
+using Microsoft.AspNetCore.Connections.Abstractions;
 using Microsoft.AspNetCore.SignalR;
-using Paxtor.Foundation.Boundary;
 
 namespace Paxtor.AspNetCore.SignalR;
 
 /// <summary>
 /// Writes messages to one connection, in order. They wait here while its buffer is full, so that a slow client delays
-/// nobody else. Thread-safe.
+/// nobody else. Those that wait together are joined into one write, which halves the cost of a broadcast. Thread-safe.
 /// </summary>
 /// <remarks>
 /// The connection has a queue of its own, but without a limit, and a write that finds it free overtakes those waiting.
 /// </remarks>
-internal sealed class HubClient(HubConnectionContext connection, string hub, DropLog drops)
+internal sealed class HubClient(HubConnectionContext connection, string hub, DropLog drops) : IThreadPoolWorkItem
 {
-    private readonly Lock gate = new();
+    /// <summary>The most bytes of several messages in one write.</summary>
+    private const int JoinedBytes = 32 << 10;
 
-    /// <summary>Null while nothing waits, since a burst makes it large.</summary>
-    private Queue<Waiting>? waiting;
+    /// <summary>A queue that a burst has made longer gives its memory back.</summary>
+    private const int KeptEntries = 256;
+
+    private readonly Lock gate = new();
+    private readonly Queue<Waiting> waiting = new();
+
+    /// <summary>With stateful reconnect, SignalR numbers the writes, and the client numbers the messages.</summary>
+#pragma warning disable CA2252 // The interface is in preview, but none of its members is used.
+    private readonly bool canJoin = connection.Features.Get<IStatefulReconnectFeature>() is null;
+#pragma warning restore CA2252
     private long waitingBytes;
 
-    /// <summary>Whether a write is in progress. Its owner also writes what waits.</summary>
+    /// <summary>Whether a write is in progress or scheduled. It schedules the next one.</summary>
     private bool isWriting;
 
     public HubConnectionContext Connection => connection;
@@ -29,92 +39,114 @@ internal sealed class HubClient(HubConnectionContext connection, string hub, Dro
     /// <summary>Its groups. Under the lock of <see cref="HubClients"/>.</summary>
     public HashSet<string> Groups { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Writes or queues a message, without waiting.</summary>
+    /// <summary>Queues a message, without waiting.</summary>
     /// <param name="payload">The message.</param>
+    /// <param name="atOnce">
+    /// Whether to write it on this thread if the connection is idle. A hub method's message then precedes its result,
+    /// as it does without a backplane. Otherwise further messages can join it until the thread pool writes it.
+    /// </param>
     /// <param name="written">Completed when the connection has taken the message, unless it was dropped.</param>
     /// <returns>Why the message was dropped, or null.</returns>
-    public DropReason? Write(HubPayload payload, TaskCompletionSource? written = null)
+    public DropReason? Write(HubPayload payload, bool atOnce, TaskCompletionSource? written = null)
     {
+        string? protocol = connection.Protocol?.Name;
         // SignalR would abort the connection.
-        if (connection.Protocol is { } protocol && !payload.HasProtocol(protocol.Name))
-            return Drop($"a {protocol.Name} client of {hub}", DropReason.MissingProtocol);
+        if (!payload.TryGetContent(protocol, out ReadOnlyMemory<byte> content))
+            return Drop($"a {protocol} client of {hub}", DropReason.MissingProtocol);
 
-        bool isFirst;
+        bool wasIdle;
         bool isFull;
         lock (gate)
         {
-            isFirst = !isWriting;
+            wasIdle = !isWriting;
             isFull = waitingBytes >= BackplaneLimits.ClientBytes;
             isWriting = true;
-            if (!isFirst && !isFull)
+            if (!isFull)
             {
-                (waiting ??= new()).Enqueue(new Waiting(payload, written));
+                waiting.Enqueue(new Waiting(payload, content, written));
                 waitingBytes += payload.MemoryBytes;
             }
         }
 
         if (isFull)
             return Drop($"a client of {hub}", DropReason.SlowClient);
-        if (isFirst)
-            WriteFirst(new Waiting(payload, written));
+        if (wasIdle && atOnce)
+            _ = WriteNextAsync();
+        else if (wasIdle)
+            Schedule();
         return null;
     }
 
-    private void WriteFirst(Waiting message)
-    {
-        Task write = WriteAsync(message);
-        if (write.IsCompleted && TryFinish())
-            return;
-        // On another thread, or this sender would be kept for as long as others go on sending.
-        _ = Detached.RunAsync(async () =>
-        {
-            await write.ConfigureAwait(false);
-            while (TryTake(out Waiting next))
-                await WriteAsync(next).ConfigureAwait(false);
-        });
-    }
+    void IThreadPoolWorkItem.Execute() => _ = WriteNextAsync();
 
-    private async Task WriteAsync(Waiting message)
+    private void Schedule() => ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+
+    private async Task WriteNextAsync()
     {
+        Batch batch = TakeBatch();
         try
         {
-            await connection.WriteAsync(message.Payload.Message).ConfigureAwait(false);
+            await connection.WriteAsync(batch.Message).ConfigureAwait(false);
         }
 #pragma warning disable CA1031 // One connection must not fail a message for the others. The error is logged.
         catch (Exception e)
 #pragma warning restore CA1031
         {
-            drops.Add($"a client of {hub}", DropReason.Failed, error: e);
+            drops.Add($"a client of {hub}", DropReason.Failed, batch.Count, e);
         }
 
-        message.Written?.SetResult();
+        if (batch.Rented is { } rented)
+            ArrayPool<byte>.Shared.Return(rented);
+        // First, so that the caller's next message finds the connection idle.
+        bool hasMore = FinishWrite();
+        batch.Written?.SetResult();
+        if (hasMore)
+            Schedule();
     }
 
-    /// <summary>Ends the writing, unless a message waits.</summary>
-    private bool TryFinish()
+    private Batch TakeBatch()
     {
         lock (gate)
         {
-            isWriting = waiting is not null;
-            return !isWriting;
-        }
-    }
+            Waiting next = Take();
+            if (!canJoin || next.Written is not null || !IsNextJoinable(next.Content.Length))
+                return new Batch(next.Payload.Message, Count: 1, Rented: null, next.Written);
 
-    /// <summary>Takes the next message, or else ends the writing.</summary>
-    private bool TryTake(out Waiting next)
-    {
-        lock (gate)
-        {
-            if (waiting is not null && waiting.TryDequeue(out next))
+            byte[] joined = ArrayPool<byte>.Shared.Rent(JoinedBytes);
+            next.Content.CopyTo(joined);
+            int length = next.Content.Length;
+            int count = 1;
+            for (; IsNextJoinable(length); count++)
             {
-                waitingBytes -= next.Payload.MemoryBytes;
-                return true;
+                next = Take();
+                next.Content.CopyTo(joined.AsMemory(length));
+                length += next.Content.Length;
             }
 
-            next = default;
-            waiting = null;
-            isWriting = false;
-            return false;
+            SerializedMessage all = new(connection.Protocol.Name, joined.AsMemory(0, length));
+            return new Batch(new SerializedHubMessage([all]), count, joined, Written: null);
+        }
+    }
+
+    private bool IsNextJoinable(int length) =>
+        waiting.TryPeek(out Waiting next) && next.Written is null && length + next.Content.Length <= JoinedBytes;
+
+    private Waiting Take()
+    {
+        Waiting next = waiting.Dequeue();
+        waitingBytes -= next.Payload.MemoryBytes;
+        return next;
+    }
+
+    /// <summary>Returns whether more messages wait.</summary>
+    private bool FinishWrite()
+    {
+        lock (gate)
+        {
+            isWriting = waiting.Count > 0;
+            if (!isWriting && waiting.Capacity > KeptEntries)
+                waiting.TrimExcess();
+            return isWriting;
         }
     }
 
@@ -124,5 +156,16 @@ internal sealed class HubClient(HubConnectionContext connection, string hub, Dro
         return reason;
     }
 
-    private readonly record struct Waiting(HubPayload Payload, TaskCompletionSource? Written);
+    private readonly record struct Waiting(
+        HubPayload Payload,
+        ReadOnlyMemory<byte> Content,
+        TaskCompletionSource? Written
+    );
+
+    private readonly record struct Batch(
+        SerializedHubMessage Message,
+        int Count,
+        byte[]? Rented,
+        TaskCompletionSource? Written
+    );
 }

@@ -70,11 +70,14 @@ internal sealed class HubClients(string hub, DropLog drops)
     /// <summary>
     /// Passes a message to those of its recipients that are connected here, without waiting for them.
     /// </summary>
-    public void Deliver(in Recipients recipients, HubPayload payload)
+    /// <param name="recipients">For whom it is.</param>
+    /// <param name="payload">The message.</param>
+    /// <param name="atOnce">See <see cref="HubClient.Write"/>.</param>
+    public void Deliver(in Recipients recipients, HubPayload payload, bool atOnce)
     {
         if (recipients.Audience == Audience.All)
         {
-            Write(connections, recipients.Excluded, payload);
+            Write(connections, recipients.Excluded, payload, atOnce);
             return;
         }
 
@@ -83,22 +86,23 @@ internal sealed class HubClients(string hub, DropLog drops)
             if (recipients.Names[i] is not { } name)
                 continue;
             if (recipients.Audience == Audience.Connections)
-                Find(name)?.Write(payload);
+                Find(name)?.Write(payload, atOnce);
             else if ((recipients.Audience == Audience.Groups ? groups : users).Find(name) is { } clients)
-                Write(clients, recipients.Excluded, payload);
+                Write(clients, recipients.Excluded, payload, atOnce);
         }
     }
 
     private static void Write(
         ConcurrentDictionary<string, HubClient> clients,
         IReadOnlyList<string?> excluded,
-        HubPayload payload
+        HubPayload payload,
+        bool atOnce
     )
     {
         foreach ((string id, HubClient client) in clients)
         {
             if (excluded.Count == 0 || !excluded.Contains(id))
-                client.Write(payload);
+                client.Write(payload, atOnce);
         }
     }
 }

@@ -26,7 +26,8 @@ internal static partial class BackplaneTelemetry
 
     public static ILogger LogOf(PaxtorNode node) => node.Loggers.CreateLogger("Paxtor.SignalR");
 
-    public static void CountDropped(DropReason reason, long count) => Dropped.Add(count, new("reason", reason.Tag));
+    public static void CountDropped(DropReason reason, long count) =>
+        Dropped.Add(count, new("paxtor.signalr.reason", reason.Tag));
 
     public static void AddZeros()
     {

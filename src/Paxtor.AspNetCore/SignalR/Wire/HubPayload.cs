@@ -45,14 +45,17 @@ internal sealed class HubPayload
         return new HubPayload(read, frame.Length);
     }
 
-    public bool HasProtocol(string name)
+    /// <summary>Finds the message in a protocol. Returns false if its sender does not have that one.</summary>
+    public bool TryGetContent(string? protocol, out ReadOnlyMemory<byte> content)
     {
         foreach (SerializedMessage form in forms)
         {
-            if (string.Equals(form.ProtocolName, name, StringComparison.Ordinal))
+            content = form.Serialized;
+            if (string.Equals(form.ProtocolName, protocol, StringComparison.Ordinal))
                 return true;
         }
 
+        content = default;
         return false;
     }
 }

@@ -124,8 +124,11 @@ internal sealed class HubInstances : IAsyncDisposable
     {
         string program = Path.Combine(Tree.OutputOf("tests/Workers/HubApp"), "HubApp");
         ChildProcess process = ChildProcess.Start(program, [.. shared, .. own], info =>
-            info.WorkingDirectory = folder.Path
-        );
+        {
+            info.WorkingDirectory = folder.Path;
+            // They live for seconds, so optimizing their code again does not pay.
+            info.Environment["DOTNET_TC_CallCounting"] = "0";
+        });
         readers.Add(ReadAsync(name, process.Output));
         return process;
     }

@@ -11,6 +11,9 @@ namespace Paxtor.AspNetCore.Tests.SignalR;
 public abstract class BackplaneCluster : IAsyncDisposable
 {
     private readonly List<IHost> hosts = [];
+    private readonly Dictionary<FakeConnection, IHost> clients = [];
+    private readonly TempFolder folder = new();
+    private PaxtorNode? voter;
 
     protected TestCluster Cluster { get; } = new();
 
@@ -30,6 +33,9 @@ public abstract class BackplaneCluster : IAsyncDisposable
         }
 
         await Cluster.DisposeAsync();
+        if (voter is not null)
+            await voter.DisposeAsync();
+        folder.Dispose();
         GC.SuppressFinalize(this);
     }
 
@@ -42,19 +48,38 @@ public abstract class BackplaneCluster : IAsyncDisposable
         (await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["paxtor.ready"];
 
     /// <summary>
-    /// Waits until the others have handled all that a host has sent, since each answers this in turn.
+    /// Waits until the other instances have handled all that a host has sent, since each answers this.
     /// </summary>
-    protected static Task DrainAsync(IHost host) =>
+    protected static Task UntilHandledAsync(IHost host) =>
         HubOf(host).RemoveFromGroupAsync("nobody", "none").WaitAsync(Wait.Limit);
 
-    private protected static async Task<FakeConnection> ConnectAsync(IHost host, FakeConnection connection)
+    /// <summary>
+    /// Waits until all clients have all that a host has sent, since a send to a local one waits its turn.
+    /// </summary>
+    protected async Task DrainAsync(IHost host)
+    {
+        await UntilHandledAsync(host);
+        foreach ((FakeConnection client, IHost owner) in clients)
+            await HubOf(owner)
+                .SendConnectionAsync(client.ConnectionId, FakeConnection.Marker, [])
+                .WaitAsync(Wait.Limit);
+    }
+
+    private protected async Task<FakeConnection> ConnectAsync(IHost host, FakeConnection connection)
     {
         await HubOf(host).OnConnectedAsync(connection).WaitAsync(Wait.Limit);
+        clients.Add(connection, host);
         return connection;
     }
 
-    private protected static Task<FakeConnection> ConnectAsync(IHost host, string id) =>
+    private protected Task<FakeConnection> ConnectAsync(IHost host, string id) =>
         ConnectAsync(host, new FakeConnection(id));
+
+    private protected Task DisconnectAsync(FakeConnection connection)
+    {
+        Assert.True(clients.Remove(connection, out IHost? host));
+        return HubOf(host).OnDisconnectedAsync(connection);
+    }
 
     /// <summary>Lets seconds pass one by one, until something holds.</summary>
     protected Task AdvanceUntilAsync(Func<bool> holds) =>
@@ -87,6 +112,31 @@ public abstract class BackplaneCluster : IAsyncDisposable
     )
     {
         IHost host = Build(node, configure, backplane);
+        await host.StartAsync();
+        return host;
+    }
+
+    /// <summary>Starts a client of a real voter instead, with a real network and the default timeouts.</summary>
+    protected async Task<IHost> StartOnTcpAsync(string node, Action<PaxtorOptions> configure)
+    {
+        voter ??= await PaxtorNode.StartAsync(
+            new PaxtorOptions
+            {
+                Name = "voter@127.0.0.1",
+                Quorum = { PaxtorOptions.SingleQuorum },
+                DataDirectory = folder.Path,
+                Listen = "127.0.0.1:0",
+            }.Patient()
+        );
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.AddPaxtor(options =>
+        {
+            options.Name = $"{node}@127.0.0.1";
+            options.Quorum.Add($"voter@{voter.LocalEndPoint}");
+            configure(options);
+        });
+        builder.Services.AddSingleton<ILoggerFactory>(Log).AddSignalR().AddPaxtorBackplane();
+        IHost host = Own(builder.Build());
         await host.StartAsync();
         return host;
     }

@@ -31,7 +31,7 @@ public sealed class BackplaneFaultTests : BackplaneCluster
         (IHost sender, IHost fast, IHost stuck) = (await StartAsync("a"), await StartAsync("b"), await StartAsync("c"));
         FakeConnection quick = await ConnectAsync(fast, "quick");
         FakeConnection slow = await ConnectAsync(stuck, "slow");
-        slow.OnWrite = Freeze;
+        slow.StuckUntil = thaw;
         string[] sent = Numbers(40);
         foreach (string method in sent)
         {
@@ -58,7 +58,7 @@ public sealed class BackplaneFaultTests : BackplaneCluster
     {
         (IHost sender, IHost stuck) = (await StartAsync("a"), await StartAsync("b"));
         FakeConnection client = await ConnectAsync(stuck, "client");
-        client.OnWrite = Freeze;
+        client.StuckUntil = thaw;
         await HubOf(sender).SendAllAsync("first", []);
         Task change = HubOf(sender).RemoveFromGroupAsync("client", "admins");
         await AdvanceUntilAsync(() => change.IsCompleted);
@@ -78,9 +78,11 @@ public sealed class BackplaneFaultTests : BackplaneCluster
         foreach (string method in sent)
         {
             Assert.True(HubOf(sender).SendAllAsync(method, Megabyte).IsCompletedSuccessfully);
-            await DrainAsync(sender);
+            await quick.UntilAsync(method);
+            await Task.WhenAll(slow.Select(client => client.UntilAsync(sent[0])));
         }
 
+        await UntilHandledAsync(sender);
         Assert.Equal(sent, quick.Methods);
         reads.SetResult();
         await Task.WhenAll(slow.Select(client => client.UntilAsync(sent[32])));
@@ -107,6 +109,31 @@ public sealed class BackplaneFaultTests : BackplaneCluster
         Assert.Equal(["1", "2", "3"], client.Methods);
     }
 
+    [Theory]
+    [InlineData(false, 2)]
+    [InlineData(true, 10)]
+    public async Task MessagesThatWait_AreWrittenTogether_UnlessSignalRCountsTheWrites(bool isStateful, int expected)
+    {
+        IHost host = await StartAsync("a");
+        TaskCompletionSource reads = new();
+        FakeConnection client = new("client");
+        int writes = 0;
+        client.OnWrite = () =>
+        {
+            writes++;
+            return reads.Task;
+        };
+        if (isStateful)
+            client.UseStatefulReconnect();
+        await ConnectAsync(host, client);
+        foreach (string method in Numbers(10))
+            await HubOf(host).SendAllAsync(method, []);
+        reads.SetResult();
+        await DrainAsync(host);
+        Assert.Equal(Numbers(10), client.Methods);
+        Assert.Equal(expected, writes - 1);
+    }
+
     [Fact]
     public async Task ConcurrentSenders_EachStayInOrder_AtClientsThatOftenWait()
     {
@@ -126,10 +153,13 @@ public sealed class BackplaneFaultTests : BackplaneCluster
             Assert.Equal(sent, ofSender.Select(static method => method[2..]));
     }
 
-    [Fact]
-    public async Task BrokenConnections_NeverRepeatOrReorder_AndAllLossesAreLogged()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task BrokenConnections_NeverRepeatOrReorder_AndAllLossesAreLogged(bool isTcp)
     {
-        (IHost sender, IHost receiver) = (await StartAsync("a"), await StartAsync("b"));
+        IHost sender = await (isTcp ? StartOnTcpAsync("a", static o => o.Patient()) : StartAsync("a"));
+        IHost receiver = await (isTcp ? StartOnTcpAsync("b", static o => o.Patient()) : StartAsync("b"));
         FakeConnection client = await ConnectAsync(receiver, "client");
         Random random = new(1);
         int sent = 0;
@@ -139,16 +169,15 @@ public sealed class BackplaneFaultTests : BackplaneCluster
             for (int i = random.Next(200); i > 0; i--)
                 await HubOf(sender).SendAllAsync($"{++sent}", []);
             await broken;
-            await Wait.RetryAsync(() => DrainAsync(sender), static e => e is NodeUnreachableException);
+            await Wait.RetryAsync(() => UntilHandledAsync(sender), static e => e is NodeUnreachableException);
+            await HubOf(sender).SendAllAsync($"{++sent}", []);
+            await client.UntilAsync($"{sent}");
         }
 
-        await HubOf(sender).SendAllAsync($"{++sent}", []);
-        await client.UntilAsync($"{sent}");
+        await sender.StopAsync();
         int[] numbers = Array.ConvertAll(client.Methods, int.Parse);
         Assert.Equal(numbers.Distinct().Order(), numbers);
-        await AdvanceUntilAsync(() =>
-            LoggedDrops("before that instance confirmed") >= Math.Max(1, sent - numbers.Length)
-        );
+        await Wait.UntilAsync(() => LoggedDrops(NodeOf(receiver).Name) >= Math.Max(1, sent - numbers.Length));
     }
 
     [Fact]
@@ -156,9 +185,8 @@ public sealed class BackplaneFaultTests : BackplaneCluster
     {
         (IHost sender, IHost victim) = (await StartAsync("a"), await StartAsync("b"));
         FakeConnection client = await ConnectAsync(victim, "client");
-        client.OnWrite = Freeze;
+        client.StuckUntil = thaw;
         Task<int> result = HubOf(sender).InvokeConnectionAsync<int>("client", "ask", [], CancellationToken.None);
-        await client.UntilAsync("ask");
         await HubOf(sender).SendAllAsync("lost", []);
 
         Cluster.Kill("b");
@@ -166,7 +194,7 @@ public sealed class BackplaneFaultTests : BackplaneCluster
         IOException error = await Assert.ThrowsAsync<IOException>(() => result.WaitAsync(Wait.Limit));
         Assert.Contains(NodeOf(victim).Name, error.Message, StringComparison.Ordinal);
         await AdvanceUntilAsync(() => LoggedDrops(NodeOf(victim).Name) == 2 && Log.Has("has lost its session"));
-        await DrainAsync(sender);
+        await UntilHandledAsync(sender);
         Assert.Equal(HealthStatus.Healthy, (await HealthOfAsync(sender)).Status);
     }
 
@@ -205,8 +233,9 @@ public sealed class BackplaneFaultTests : BackplaneCluster
             await client.UntilAsync("welcome");
             await HubOf(passing).SendAllAsync(round, []);
             await passing.StopAsync();
-            Assert.Contains(round, old.Methods);
+            await DisconnectAsync(client);
             await DrainAsync(stable);
+            Assert.Contains(round, old.Methods);
         }
 
         await stable.StopAsync();
@@ -225,6 +254,7 @@ public sealed class BackplaneFaultTests : BackplaneCluster
         // It could not start from a container that is being disposed.
         Assert.NotNull(NodeOf(tool).Runtime);
         await DiscardAsync(tool);
+        await client.UntilAsync(sent[^1]);
         Assert.Equal(sent, client.Methods);
     }
 
@@ -233,7 +263,7 @@ public sealed class BackplaneFaultTests : BackplaneCluster
     {
         (IHost sender, IHost receiver) = (await StartAsync("a"), await StartAsync("b"));
         await ConnectAsync(receiver, "client");
-        await DrainAsync(sender);
+        await UntilHandledAsync(sender);
         await NodeOf(sender).KillAsync();
         await HubOf(sender).SendAllAsync("late", []);
         await Log.UntilAsync("or has stopped");
@@ -265,7 +295,7 @@ public sealed class BackplaneFaultTests : BackplaneCluster
             HubOf(worker).InvokeConnectionAsync<int>("packed", "ask", [], CancellationToken.None).WaitAsync(Wait.Limit)
         );
         Assert.Contains("Add the same hub protocols", error.Message, StringComparison.Ordinal);
-        Assert.Equal(["hello"], json.Methods);
+        await json.UntilAsync("hello");
         Assert.Empty(packed.Methods);
         await AdvanceUntilAsync(() => LoggedDrops("a messagepack client") == 2);
     }
@@ -278,7 +308,7 @@ public sealed class BackplaneFaultTests : BackplaneCluster
         Array.ForEach(clients, static client => client.OnWrite = static () => throw new IOException("broken"));
         await HubOf(sender).SendAllAsync("1", []);
         await HubOf(sender).SendAllAsync("2", []);
-        await DrainAsync(sender);
+        await Task.WhenAll(clients.Select(static client => client.UntilAsync("2")));
         Assert.All(clients, static client => Assert.Equal(["1", "2"], client.Methods));
         await AdvanceUntilAsync(() => LoggedDrops("not be written") == 4);
     }
@@ -316,14 +346,9 @@ public sealed class BackplaneFaultTests : BackplaneCluster
     {
         Remoting remoting = NodeOf(from).Remoting;
         return remoting.Loop.RunOnLoopAsync(() =>
-            remoting.Network.Close(remoting.LinkOf(NodeOf(to).Name)!.Peer!.Value)
-        );
-    }
-
-    /// <summary>Blocks the thread that handles all frames of an instance.</summary>
-    private Task Freeze()
-    {
-        thaw.Wait(Wait.Limit);
-        return Task.CompletedTask;
+        {
+            if (remoting.LinkOf(NodeOf(to).Name)?.Peer is { } peer)
+                remoting.Network.Close(peer);
+        });
     }
 }

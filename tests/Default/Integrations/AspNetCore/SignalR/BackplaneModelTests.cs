@@ -7,7 +7,7 @@ using Paxtor.AspNetCore.SignalR;
 
 namespace Paxtor.AspNetCore.Tests.SignalR;
 
-/// <summary>Three instances must give each client what SignalR's own manager gives it on a single one.</summary>
+/// <summary>Three or ten instances must give each client what SignalR's own manager gives it on a single one.</summary>
 public sealed class BackplaneModelTests : BackplaneCluster
 {
     private static readonly string[] Groups = ["lobby", "Lobby", "größe 🙂", "ada"];
@@ -25,7 +25,9 @@ public sealed class BackplaneModelTests : BackplaneCluster
     {
         Random random = new(seed);
         IHost[] hosts = await Task.WhenAll(
-            Enumerable.Range(1, 3).Select(i => StartAsync($"web{i}", static s => s.AddMessagePackProtocol()))
+            Enumerable
+                .Range(1, seed % 4 == 0 ? 10 : 3)
+                .Select(i => StartAsync($"web{i}", static s => s.AddMessagePackProtocol()))
         );
         // Until then an instance may not know a later one, which has no clients yet.
         await Task.WhenAll(
@@ -49,7 +51,7 @@ public sealed class BackplaneModelTests : BackplaneCluster
         Assert.All(everyone, static client => Assert.Equal(client.Expected.Methods, client.Actual.Methods));
         Assert.InRange(everyone.Sum(static client => client.Actual.Methods.Length), 300, int.MaxValue);
         foreach (Client client in connected)
-            await HubOf(client.Host).OnDisconnectedAsync(client.Actual);
+            await DisconnectAsync(client.Actual);
         Assert.All(hosts, static host =>
             Assert.True(host.Services.GetRequiredService<Backplane>().Inbox.ClientsOf(typeof(Hub).ToString()).IsEmpty)
         );
@@ -66,7 +68,7 @@ public sealed class BackplaneModelTests : BackplaneCluster
         {
             Client leaving = Pick(random, connected);
             connected.Remove(leaving);
-            await HubOf(leaving.Host).OnDisconnectedAsync(leaving.Actual);
+            await DisconnectAsync(leaving.Actual);
             await model.OnDisconnectedAsync(leaving.Expected);
             return;
         }
@@ -74,7 +76,7 @@ public sealed class BackplaneModelTests : BackplaneCluster
         string id = $"c{everyone.Count}";
         string? user = random.Next(4) == 0 ? null : Pick(random, Users);
         IHubProtocol protocol = random.Next(2) == 0 ? new JsonHubProtocol() : new MessagePackHubProtocol();
-        Client client = new(host, new FakeConnection(id, user, protocol), new FakeConnection(id, user, protocol));
+        Client client = new(new FakeConnection(id, user, protocol), new FakeConnection(id, user, protocol));
         everyone.Add(client);
         connected.Add(client);
         await ConnectAsync(host, client.Actual);
@@ -103,5 +105,5 @@ public sealed class BackplaneModelTests : BackplaneCluster
         };
     }
 
-    private sealed record Client(IHost Host, FakeConnection Actual, FakeConnection Expected);
+    private sealed record Client(FakeConnection Actual, FakeConnection Expected);
 }

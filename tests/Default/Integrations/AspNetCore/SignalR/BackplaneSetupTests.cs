@@ -6,7 +6,6 @@ using Microsoft.AspNetCore.SignalR.Protocol;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 
 namespace Paxtor.AspNetCore.Tests.SignalR;
 
@@ -28,6 +27,7 @@ public sealed class BackplaneSetupTests : BackplaneCluster
 
         await HubOf(shop1).SendAllAsync("for the hub", []);
         await shop1.Services.GetRequiredService<IHubContext<OtherHub>>().Clients.All.SendAsync("for the other");
+        await ofOtherHub.UntilAsync("for the other");
         await DrainAsync(shop1);
 
         Assert.Equal(["for the hub"], ofShop.Methods);
@@ -134,45 +134,20 @@ public sealed class BackplaneSetupTests : BackplaneCluster
     [Trait("Run", "Full")]
     public async Task InstancesThatCannotReachEachOther_AreDegraded_WithTheAddress()
     {
-        using TempFolder folder = new();
-        int[] ports = OwnPorts.Take(3);
-        string quorum = $"voter@127.0.0.1:{ports[0]}";
-        PaxtorOptions options = new()
-        {
-            Name = "voter@127.0.0.1",
-            Quorum = { "single" },
-            DataDirectory = folder.Path,
-            Listen = $"127.0.0.1:{ports[0]}",
-        };
-        await using PaxtorNode voter = await PaxtorNode.StartAsync(options.Patient());
-        IHost[] hosts = [await StartClientAsync(quorum, ports[1]), await StartClientAsync(quorum, ports[2])];
+        int[] closed = OwnPorts.Take(2);
+        List<IHost> hosts = [];
+        foreach (int port in closed)
+            hosts.Add(
+                await StartOnTcpAsync($"web{port}", o => (o.Listen, o.Advertise) = ("127.0.0.1:0", $"127.0.0.1:{port}"))
+            );
 
-        foreach ((IHost host, int port) in hosts.Zip([ports[2], ports[1]]))
+        foreach ((IHost host, int port) in hosts.Zip([closed[1], closed[0]]))
         {
             await Wait.ForAsync(
                 () => HealthOfAsync(host),
                 health => health.Status == HealthStatus.Degraded && health.Description!.Contains($"127.0.0.1:{port}")
             );
         }
-
-        await Task.WhenAll(hosts.Select(static host => host.StopAsync()));
-    }
-
-    /// <summary>Starts a node that advertises a port on which it does not listen.</summary>
-    private async Task<IHost> StartClientAsync(string quorum, int advertised)
-    {
-        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.AddPaxtor(options =>
-        {
-            options.Name = $"web{advertised}@127.0.0.1";
-            options.Quorum.Add(quorum);
-            options.Listen = "127.0.0.1:0";
-            options.Advertise = $"127.0.0.1:{advertised}";
-        });
-        builder.Services.AddSingleton<ILoggerFactory>(Log).AddSignalR().AddPaxtorBackplane();
-        IHost host = Own(builder.Build());
-        await host.StartAsync();
-        return host;
     }
 
     private sealed class OtherHub : Hub;
