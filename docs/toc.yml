@@ -22,6 +22,10 @@
 - name: Guides
   expanded: true
   items:
+    - name: Run several instances
+      href: guides/several-instances.md
+    - name: SignalR backplane
+      href: guides/signalr.md
     - name: Distributed locks
       href: guides/locks.md
     - name: Fencing tokens
