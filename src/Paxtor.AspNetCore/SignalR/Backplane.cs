@@ -80,6 +80,7 @@ internal sealed class Backplane : IBackplane
             );
         CounterBaselines.Register(BackplaneTelemetry.AddZeros);
         ILogger log = BackplaneTelemetry.LogOf(Node);
+        drops.Log = log;
         Remoting remoting = node.Services.Remoting!;
         InstanceMesh mesh = new(registration.Name, remoting, Outbox, Inbox, drops, joined, log);
         running = new Running(mesh, node.Loop);
@@ -94,16 +95,19 @@ internal sealed class Backplane : IBackplane
         });
     }
 
-    public Task FinishJoiningAsync() => running!.Loop.RunOnLoopAsync(running.Mesh.FinishJoiningAsync);
+    public Task FinishJoiningAsync() =>
+        joined.Task.IsCompleted ? Task.CompletedTask : running!.Loop.RunOnLoopAsync(running.Mesh.FinishJoiningAsync);
 
-    public Task FlushAsync() => running!.Loop.RunOnLoopAsync(running.Mesh.FlushAsync);
+    /// <summary>Without a store, the stop timeout is over by now, and any wait would be logged as a failure.</summary>
+    public Task FlushAsync() =>
+        Outbox.IsEmpty ? Task.CompletedTask : running!.Loop.RunOnLoopAsync(running.Mesh.FlushAsync);
 
     public void Close()
     {
         Outbox.Close();
         Inbox.Close();
         joined.TrySetResult();
-        drops.Flush();
+        drops.Close();
     }
 
     /// <summary>

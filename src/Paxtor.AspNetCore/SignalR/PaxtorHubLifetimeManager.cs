@@ -11,7 +11,9 @@ namespace Paxtor.AspNetCore.SignalR;
 /// Takes the place of SignalR's lifetime manager. It serves the connections of this instance itself, and passes on what
 /// may concern those of others. Thread-safe.
 /// </summary>
-/// <remarks>As with Redis, a send that does not wait ignores its token, which in a hub is often cancelled.</remarks>
+/// <remarks>
+/// As with Redis, a send that waits for no slow recipient ignores its token, which in a hub is often cancelled.
+/// </remarks>
 internal sealed class PaxtorHubLifetimeManager<THub> : HubLifetimeManager<THub>
     where THub : Hub
 {
@@ -43,7 +45,7 @@ internal sealed class PaxtorHubLifetimeManager<THub> : HubLifetimeManager<THub>
     }
 
     /// <summary>
-    /// On an instance that has just started, the hub gets the connection once no message can miss it.
+    /// On an instance that has just started, the hub gets the connection once the others send their messages here.
     /// </summary>
     public override Task OnConnectedAsync(HubConnectionContext connection)
     {
@@ -85,7 +87,7 @@ internal sealed class PaxtorHubLifetimeManager<THub> : HubLifetimeManager<THub>
             return SendAsync(new Recipients(Audience.Connections, [connectionId], []), methodName, args);
         HubPayload payload = HubPayload.Of(client.Connection.Protocol, new InvocationMessage(methodName, args));
         TaskCompletionSource written = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        return client.Write(payload, atOnce: true, written) is null
+        return client.Write(payload, new LocalSend(), written) is null
             ? written.Task.WaitAsync(cancellationToken)
             : Task.CompletedTask;
     }
@@ -202,8 +204,10 @@ internal sealed class PaxtorHubLifetimeManager<THub> : HubLifetimeManager<THub>
     {
         byte[] frame = remote.WriteSend(recipients, new InvocationMessage(methodName, args), out HubPayload payload);
         Task sent = backplane.SendAsync(frame);
-        clients.Deliver(recipients, payload, atOnce: true);
-        return sent;
+        LocalSend local = new();
+        clients.Deliver(recipients, payload, local);
+        Task written = local.WaitAsync();
+        return sent.IsCompletedSuccessfully ? written : Task.WhenAll(sent, written);
     }
 
     private Task ChangeGroupAsync(

@@ -31,6 +31,12 @@ internal sealed class HubClient(HubConnectionContext connection, string hub, Dro
     /// <summary>Whether a write is in progress or scheduled. It schedules the next one.</summary>
     private bool isWriting;
 
+    /// <summary>Whether that write waits for room in the connection's buffer.</summary>
+    private bool isBlocked;
+
+    /// <summary>The senders that wait until the queue is written, or a write is blocked. Null for none.</summary>
+    private List<LocalSend>? senders;
+
     public HubConnectionContext Connection => connection;
 
     /// <summary>The user at the time of connecting.</summary>
@@ -41,13 +47,12 @@ internal sealed class HubClient(HubConnectionContext connection, string hub, Dro
 
     /// <summary>Queues a message, without waiting.</summary>
     /// <param name="payload">The message.</param>
-    /// <param name="atOnce">
-    /// Whether to write it on this thread if the connection is idle. A hub method's message then precedes its result,
-    /// as it does without a backplane. Otherwise further messages can join it until the thread pool writes it.
+    /// <param name="sender">
+    /// Null for a message of another instance, which the thread pool writes, so that further ones can join it.
     /// </param>
     /// <param name="written">Completed when the connection has taken the message, unless it was dropped.</param>
     /// <returns>Why the message was dropped, or null.</returns>
-    public DropReason? Write(HubPayload payload, bool atOnce, TaskCompletionSource? written = null)
+    public DropReason? Write(HubPayload payload, LocalSend? sender, TaskCompletionSource? written = null)
     {
         string? protocol = connection.Protocol?.Name;
         // SignalR would abort the connection.
@@ -65,12 +70,17 @@ internal sealed class HubClient(HubConnectionContext connection, string hub, Dro
             {
                 waiting.Enqueue(new Waiting(payload, content, written));
                 waitingBytes += payload.MemoryBytes;
+                if (sender is not null && !wasIdle && !isBlocked)
+                {
+                    sender.AddClient();
+                    (senders ??= []).Add(sender);
+                }
             }
         }
 
         if (isFull)
             return Drop($"a client of {hub}", DropReason.SlowClient);
-        if (wasIdle && atOnce)
+        if (wasIdle && sender is not null)
             _ = WriteNextAsync();
         else if (wasIdle)
             Schedule();
@@ -79,6 +89,12 @@ internal sealed class HubClient(HubConnectionContext connection, string hub, Dro
 
     void IThreadPoolWorkItem.Execute() => _ = WriteNextAsync();
 
+    private static void Release(List<LocalSend>? served)
+    {
+        served?.ForEach(static sender => sender.RemoveClient());
+        served?.Clear();
+    }
+
     private void Schedule() => ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
 
     private async Task WriteNextAsync()
@@ -86,7 +102,10 @@ internal sealed class HubClient(HubConnectionContext connection, string hub, Dro
         Batch batch = TakeBatch();
         try
         {
-            await connection.WriteAsync(batch.Message).ConfigureAwait(false);
+            ValueTask write = connection.WriteAsync(batch.Message);
+            if (!write.IsCompleted)
+                OnBlocked(batch);
+            await write.ConfigureAwait(false);
         }
 #pragma warning disable CA1031 // One connection must not fail a message for the others. The error is logged.
         catch (Exception e)
@@ -100,6 +119,7 @@ internal sealed class HubClient(HubConnectionContext connection, string hub, Dro
         // First, so that the caller's next message finds the connection idle.
         bool hasMore = FinishWrite();
         batch.Written?.SetResult();
+        Release(batch.Senders);
         if (hasMore)
             Schedule();
     }
@@ -110,7 +130,7 @@ internal sealed class HubClient(HubConnectionContext connection, string hub, Dro
         {
             Waiting next = Take();
             if (!canJoin || next.Written is not null || !IsNextJoinable(next.Content.Length))
-                return new Batch(next.Payload.Message, Count: 1, Rented: null, next.Written);
+                return new Batch(next.Payload.Message, Count: 1, Rented: null, next.Written, TakeServedSenders());
 
             byte[] joined = ArrayPool<byte>.Shared.Rent(JoinedBytes);
             next.Content.CopyTo(joined);
@@ -124,7 +144,7 @@ internal sealed class HubClient(HubConnectionContext connection, string hub, Dro
             }
 
             SerializedMessage all = new(connection.Protocol.Name, joined.AsMemory(0, length));
-            return new Batch(new SerializedHubMessage([all]), count, joined, Written: null);
+            return new Batch(new SerializedHubMessage([all]), count, joined, Written: null, TakeServedSenders());
         }
     }
 
@@ -138,11 +158,25 @@ internal sealed class HubClient(HubConnectionContext connection, string hub, Dro
         return next;
     }
 
+    /// <summary>Returns the senders if all their messages have been taken.</summary>
+    private List<LocalSend>? TakeServedSenders() => waiting.Count == 0 ? Interlocked.Exchange(ref senders, null) : null;
+
+    private void OnBlocked(in Batch batch)
+    {
+        Release(batch.Senders);
+        lock (gate)
+        {
+            isBlocked = true;
+            Release(senders);
+        }
+    }
+
     /// <summary>Returns whether more messages wait.</summary>
     private bool FinishWrite()
     {
         lock (gate)
         {
+            isBlocked = false;
             isWriting = waiting.Count > 0;
             if (!isWriting && waiting.Capacity > KeptEntries)
                 waiting.TrimExcess();
@@ -166,6 +200,7 @@ internal sealed class HubClient(HubConnectionContext connection, string hub, Dro
         SerializedHubMessage Message,
         int Count,
         byte[]? Rented,
-        TaskCompletionSource? Written
+        TaskCompletionSource? Written,
+        List<LocalSend>? Senders
     );
 }

@@ -72,12 +72,12 @@ internal sealed class HubClients(string hub, DropLog drops)
     /// </summary>
     /// <param name="recipients">For whom it is.</param>
     /// <param name="payload">The message.</param>
-    /// <param name="atOnce">See <see cref="HubClient.Write"/>.</param>
-    public void Deliver(in Recipients recipients, HubPayload payload, bool atOnce)
+    /// <param name="sender">See <see cref="HubClient.Write"/>.</param>
+    public void Deliver(in Recipients recipients, HubPayload payload, LocalSend? sender)
     {
         if (recipients.Audience == Audience.All)
         {
-            Write(connections, recipients.Excluded, payload, atOnce);
+            Write(connections, recipients.Excluded, payload, sender);
             return;
         }
 
@@ -86,9 +86,9 @@ internal sealed class HubClients(string hub, DropLog drops)
             if (recipients.Names[i] is not { } name)
                 continue;
             if (recipients.Audience == Audience.Connections)
-                Find(name)?.Write(payload, atOnce);
+                Find(name)?.Write(payload, sender);
             else if ((recipients.Audience == Audience.Groups ? groups : users).Find(name) is { } clients)
-                Write(clients, recipients.Excluded, payload, atOnce);
+                Write(clients, recipients.Excluded, payload, sender);
         }
     }
 
@@ -96,13 +96,13 @@ internal sealed class HubClients(string hub, DropLog drops)
         ConcurrentDictionary<string, HubClient> clients,
         IReadOnlyList<string?> excluded,
         HubPayload payload,
-        bool atOnce
+        LocalSend? sender
     )
     {
         foreach ((string id, HubClient client) in clients)
         {
             if (excluded.Count == 0 || !excluded.Contains(id))
-                client.Write(payload, atOnce);
+                client.Write(payload, sender);
         }
     }
 }

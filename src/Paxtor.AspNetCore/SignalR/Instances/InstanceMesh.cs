@@ -149,11 +149,7 @@ internal sealed class InstanceMesh(
         WaitAsync(() =>
         {
             foreach (OtherInstance instance in instances.Values)
-            {
-                instance.Inbound?.Confirm();
                 instance.Outbound.RequestAck();
-            }
-
             return instances.Values.All(static instance => instance.Outbound.IsEmpty);
         });
 

@@ -16,6 +16,15 @@ internal sealed class DropLog(Func<PaxtorNode> node)
 
     /// <summary>Ends the pause after the last entries. Null while a drop is logged at once.</summary>
     private ITimer? pause;
+    private bool isClosed;
+    private bool hasLoggedSinceClose;
+
+    /// <summary>Set it at the node's start, since no logger can be created once the container is disposed.</summary>
+    public ILogger Log
+    {
+        get => field ??= BackplaneTelemetry.LogOf(node());
+        set;
+    }
 
     /// <param name="recipient">An instance or the clients of a hub. Each gets its own entries.</param>
     /// <param name="reason">Why.</param>
@@ -30,27 +39,20 @@ internal sealed class DropLog(Func<PaxtorNode> node)
         {
             long earlier = unlogged.GetValueOrDefault((recipient, reason)).Count;
             unlogged[(recipient, reason)] = (earlier + count, error);
-            if (pause is null)
+            if (pause is null && !hasLoggedSinceClose)
                 WriteAndPause();
         }
     }
 
-    /// <summary>Logs what is left, and ends the pause.</summary>
-    public void Flush()
+    /// <summary>
+    /// Logs what is left. Of later drops it logs only the first, since no timer may outlive the node.
+    /// </summary>
+    public void Close()
     {
         lock (gate)
         {
-            pause?.Dispose();
-            pause = null;
-            foreach (((string recipient, DropReason reason), (long count, Exception? error)) in unlogged)
-                BackplaneTelemetry.LogDropped(
-                    BackplaneTelemetry.LogOf(node()),
-                    error,
-                    count,
-                    recipient,
-                    reason.Explanation
-                );
-            unlogged.Clear();
+            isClosed = true;
+            Write();
         }
     }
 
@@ -58,10 +60,23 @@ internal sealed class DropLog(Func<PaxtorNode> node)
     {
         lock (gate)
         {
-            bool hasDrops = unlogged.Count > 0;
-            Flush();
-            if (hasDrops)
+            if (!Write())
+                return;
+            hasLoggedSinceClose = isClosed;
+            if (!isClosed)
                 pause = Detached.CreateTimer(node().Time, _ => WriteAndPause(), null, Interval);
         }
+    }
+
+    /// <summary>Ends the pause, and returns whether there was anything to log.</summary>
+    private bool Write()
+    {
+        pause?.Dispose();
+        pause = null;
+        bool hasDrops = unlogged.Count > 0;
+        foreach (((string recipient, DropReason reason), (long count, Exception? error)) in unlogged)
+            BackplaneTelemetry.LogDropped(Log, error, count, recipient, reason.Explanation);
+        unlogged.Clear();
+        return hasDrops;
     }
 }

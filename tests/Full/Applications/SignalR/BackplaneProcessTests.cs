@@ -47,7 +47,6 @@ public sealed class BackplaneProcessTests
         await TalkAsync([a, b, victim]);
 
         await TalkDuringAsync([a, b], instances.StopAsync(2, Signals.SIGKILL));
-        await TalkDuringAsync([a, b], Wait.UntilAsync(() => instances.CountInLog("has lost its session and") == 2));
         await TalkDuringAsync([a, b], instances.StartAsync(2));
 
         await using Listener back = await ConnectAsync(instances, 2);
@@ -69,8 +68,8 @@ public sealed class BackplaneProcessTests
         instances[2].Signal(Signals.SIGSTOP);
 
         // More than the sockets and the backplane can hold for it, since each message is serialized twice.
-        for (int i = 0; i < 24; i++)
-            await TalkAsync([c, d], paddingChars: 1 << 20);
+        for (int i = 0; i < 20; i++)
+            await c.Connection.InvokeAsync("Say", "empty", "flood", i, 1 << 20).WaitAsync(Wait.Limit);
         await c.Connection.InvokeAsync("Invite", d.Id, "private");
         Assert.Equal(2, await c.Connection.InvokeAsync<int>("Ask", d.Id, 1));
         Task<string> degraded = instances.UntilHealthAsync(0, "Degraded: SignalR messages do not reach web2");

@@ -40,9 +40,9 @@ internal sealed class Listener : IAsyncDisposable
     }
 
     /// <summary>Each says a line, and waits until all have heard it.</summary>
-    public static async Task TalkAsync(IReadOnlyList<Listener> listeners, int paddingChars = 0)
+    public static async Task TalkAsync(IReadOnlyList<Listener> listeners)
     {
-        await Task.WhenAll(listeners.Select(listener => listener.SayAsync("lobby", paddingChars)));
+        await Task.WhenAll(listeners.Select(listener => listener.SayAsync("lobby")));
         await Wait.UntilAsync(() => listeners.All(one => listeners.All(one.HasHeardLastOf)));
     }
 
@@ -56,8 +56,7 @@ internal sealed class Listener : IAsyncDisposable
 
     public bool HasHeardLastOf(Listener sender) => HeardFrom(sender.Id) is [.., int last] && last == sender.Said;
 
-    public Task SayAsync(string group, int paddingChars = 0) =>
-        Connection.InvokeAsync("Say", group, Id, ++Said, paddingChars).WaitAsync(Wait.Limit);
+    public Task SayAsync(string group) => Connection.InvokeAsync("Say", group, Id, ++Said, 0).WaitAsync(Wait.Limit);
 
     public ValueTask DisposeAsync() => Connection.DisposeAsync();
 }

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.SignalR.Protocol;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Paxtor.AspNetCore.SignalR;
 using Paxtor.Loop;
 using Paxtor.Processes;
@@ -259,14 +260,48 @@ public sealed class BackplaneFaultTests : BackplaneCluster
     }
 
     [Fact]
-    public async Task ASendAfterTheNodeHasStopped_IsCountedAndLogged()
+    public async Task SendsAfterTheHostIsGone_DoNotThrow_AndTheFirstIsLogged()
     {
-        (IHost sender, IHost receiver) = (await StartAsync("a"), await StartAsync("b"));
-        await ConnectAsync(receiver, "client");
+        IHost sender = await StartAsync("a", signalR =>
+            signalR.Services.AddSingleton(_ => LoggerFactory.Create(logging => logging.AddProvider(new Provider(Log))))
+        );
+        await ConnectAsync(await StartAsync("b"), "client");
         await UntilHandledAsync(sender);
-        await NodeOf(sender).KillAsync();
-        await HubOf(sender).SendAllAsync("late", []);
+        HubLifetimeManager<Hub> hub = HubOf(sender);
+        await sender.StopAsync();
+        await DiscardAsync(sender);
+
+        await hub.SendAllAsync("late", []);
+        await hub.SendAllAsync("later", []);
+        await Cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
+
         await Log.UntilAsync("or has stopped");
+        Assert.Equal(1, LoggedDrops(""));
+    }
+
+    [Fact]
+    public async Task AnAwaitedSend_HasReachedTheLocalClients_AlsoWhileOthersKeepThemBusy()
+    {
+        (IHost local, IHost other) = (await StartAsync("a"), await StartAsync("b"));
+        FakeConnection client = await ConnectAsync(local, "client");
+        using SemaphoreSlim writing = new(0);
+        client.OnWrite = () =>
+        {
+            writing.Release();
+            thaw.Wait(Wait.Limit);
+            return Task.CompletedTask;
+        };
+        await HubOf(other).SendAllAsync("remote", []);
+        Assert.True(await writing.WaitAsync(Wait.Limit));
+
+        Task sent = HubOf(local).SendAllAsync("kicked", []);
+
+        Assert.False(sent.IsCompleted);
+        client.OnWrite = static () => new TaskCompletionSource().Task;
+        thaw.Set();
+        // The connection has taken the message, but its buffer is full now, which must not delay the sender.
+        await sent.WaitAsync(Wait.Limit);
+        Assert.Equal(["remote", "kicked"], client.Methods);
     }
 
     [Fact]
@@ -350,5 +385,13 @@ public sealed class BackplaneFaultTests : BackplaneCluster
             if (remoting.LinkOf(NodeOf(to).Name)?.Peer is { } peer)
                 remoting.Network.Close(peer);
         });
+    }
+
+    /// <summary>For a real logger factory, which throws once it is disposed.</summary>
+    private sealed class Provider(ILogger log) : ILoggerProvider
+    {
+        public ILogger CreateLogger(string categoryName) => log;
+
+        public void Dispose() { }
     }
 }
