@@ -76,11 +76,17 @@ internal sealed class ReadyCheck(PaxtorNode node) : IHealthCheck
                 exception: null,
                 data
             );
+        string? unreached = node.ReachProblem is { } text ? Node.LogLine.Show(text) : null;
         if (
             node.Predecessors is { } earlier
             && await earlier.CheckAsync(cancellationToken).ConfigureAwait(false) is { } why
         )
-            return new HealthCheckResult(context.Registration.FailureStatus, why, exception: null, data);
+            return new HealthCheckResult(
+                context.Registration.FailureStatus,
+                $"{why} {unreached}".TrimEnd(),
+                exception: null,
+                data
+            );
         if (node.FailingNames is { Count: > 0 } failing)
         {
             string first =
@@ -94,7 +100,6 @@ internal sealed class ReadyCheck(PaxtorNode node) : IHealthCheck
 
         // With a quorum, an external engine has a problem only if it rejects writes.
         string? rejected = node.Engine is null ? null : status.Problem;
-        string? unreached = node.ReachProblem is { } text ? Node.LogLine.Show(text) : null;
         // A slow disk must not hide the memory, since a store that grows quickly causes both.
         string? voter = node.MemoryProblem is { } memory ? $"{memory} {node.DiskProblem}".TrimEnd() : node.DiskProblem;
         return (starved ?? rejected ?? voter ?? unreached ?? node.SecurityProblem) is { } problem

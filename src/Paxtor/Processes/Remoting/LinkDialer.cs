@@ -77,8 +77,10 @@ internal sealed class LinkDialer(Remoting remoting, NodeLink link)
     public void OnDialFailed(string reason)
     {
         LastFailure = reason;
-        if (link.IsConnecting)
-            link.Abandon($"{Name} is unreachable: {reason}.");
+        if (!link.IsConnecting)
+            return;
+        string advice = EndpointAdvice.For(opened is not null ? target?.Endpoint : null);
+        link.Abandon($"{Name} is unreachable: {reason.TrimEnd('.')}.{advice}");
     }
 
     /// <summary>

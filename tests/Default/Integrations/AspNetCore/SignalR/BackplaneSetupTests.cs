@@ -143,10 +143,11 @@ public sealed class BackplaneSetupTests : BackplaneCluster
 
         foreach ((IHost host, int port) in hosts.Zip([closed[1], closed[0]]))
         {
-            await Wait.ForAsync(
+            HealthReportEntry degraded = await Wait.ForAsync(
                 () => HealthOfAsync(host),
                 health => health.Status == HealthStatus.Degraded && health.Description!.Contains($"127.0.0.1:{port}")
             );
+            Assert.Contains("the same Paxtor:SecretFile", degraded.Description, StringComparison.Ordinal);
         }
     }
 
