@@ -87,7 +87,7 @@ internal sealed class PaxtorHubLifetimeManager<THub> : HubLifetimeManager<THub>
             return SendAsync(new Recipients(Audience.Connections, [connectionId], []), methodName, args);
         HubPayload payload = HubPayload.Of(client.Connection.Protocol, new InvocationMessage(methodName, args));
         TaskCompletionSource written = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        return client.Write(payload, new LocalSend(), written) is null
+        return client.Write(payload, sender: null, written) is null
             ? written.Task.WaitAsync(cancellationToken)
             : Task.CompletedTask;
     }

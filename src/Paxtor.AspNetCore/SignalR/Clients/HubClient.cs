@@ -6,7 +6,7 @@ namespace Paxtor.AspNetCore.SignalR;
 
 /// <summary>
 /// Writes messages to one connection, in order. They wait here while its buffer is full, so that a slow client delays
-/// nobody else. Those that wait together are joined into one write, which halves the cost of a broadcast. Thread-safe.
+/// nobody else. Those that wait together are joined into one write, since each write is costly. Thread-safe.
 /// </summary>
 /// <remarks>
 /// The connection has a queue of its own, but without a limit, and a write that finds it free overtakes those waiting.
@@ -45,12 +45,13 @@ internal sealed class HubClient(HubConnectionContext connection, string hub, Dro
     /// <summary>Its groups. Under the lock of <see cref="HubClients"/>.</summary>
     public HashSet<string> Groups { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Queues a message, without waiting.</summary>
+    /// <summary>Queues a message. The thread pool writes it, so that further ones can join it meanwhile.</summary>
     /// <param name="payload">The message.</param>
-    /// <param name="sender">
-    /// Null for a message of another instance, which the thread pool writes, so that further ones can join it.
+    /// <param name="sender">Waits for the write unless the connection is full. Null for none.</param>
+    /// <param name="written">
+    /// For a message to this client alone, which joins no other and so is written at once if possible. Completed when
+    /// the connection has taken the message, however long that takes, unless it was dropped.
     /// </param>
-    /// <param name="written">Completed when the connection has taken the message, unless it was dropped.</param>
     /// <returns>Why the message was dropped, or null.</returns>
     public DropReason? Write(HubPayload payload, LocalSend? sender, TaskCompletionSource? written = null)
     {
@@ -70,7 +71,7 @@ internal sealed class HubClient(HubConnectionContext connection, string hub, Dro
             {
                 waiting.Enqueue(new Waiting(payload, content, written));
                 waitingBytes += payload.MemoryBytes;
-                if (sender is not null && !wasIdle && !isBlocked)
+                if (sender is not null && !isBlocked)
                 {
                     sender.AddClient();
                     (senders ??= []).Add(sender);
@@ -80,7 +81,7 @@ internal sealed class HubClient(HubConnectionContext connection, string hub, Dro
 
         if (isFull)
             return Drop($"a client of {hub}", DropReason.SlowClient);
-        if (wasIdle && sender is not null)
+        if (wasIdle && written is not null)
             _ = WriteNextAsync();
         else if (wasIdle)
             Schedule();

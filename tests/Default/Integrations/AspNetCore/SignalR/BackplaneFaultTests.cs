@@ -78,7 +78,7 @@ public sealed class BackplaneFaultTests : BackplaneCluster
         string[] sent = Numbers(40);
         foreach (string method in sent)
         {
-            Assert.True(HubOf(sender).SendAllAsync(method, Megabyte).IsCompletedSuccessfully);
+            await HubOf(sender).SendAllAsync(method, Megabyte).WaitAsync(Wait.Limit);
             await quick.UntilAsync(method);
             await Task.WhenAll(slow.Select(client => client.UntilAsync(sent[0])));
         }
