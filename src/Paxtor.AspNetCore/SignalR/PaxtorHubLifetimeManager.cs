@@ -12,7 +12,7 @@ namespace Paxtor.AspNetCore.SignalR;
 /// may concern those of others. Thread-safe.
 /// </summary>
 /// <remarks>
-/// As with Redis, a send that waits for no slow recipient ignores its token, which in a hub is often cancelled.
+/// As with Redis, a send that does not wait ignores its token, which in a hub is often cancelled.
 /// </remarks>
 internal sealed class PaxtorHubLifetimeManager<THub> : HubLifetimeManager<THub>
     where THub : Hub
@@ -20,6 +20,9 @@ internal sealed class PaxtorHubLifetimeManager<THub> : HubLifetimeManager<THub>
     private readonly Backplane backplane;
     private readonly HubClients clients;
     private readonly RemoteClients remote;
+
+    /// <summary>The client whose hub method is running.</summary>
+    private readonly AsyncLocal<HubClient?> caller = new();
 
     public PaxtorHubLifetimeManager(
         IServiceProvider services,
@@ -49,7 +52,8 @@ internal sealed class PaxtorHubLifetimeManager<THub> : HubLifetimeManager<THub>
     /// </summary>
     public override Task OnConnectedAsync(HubConnectionContext connection)
     {
-        clients.Add(connection);
+        // This method is not async, so the value stays in SignalR's loop for the connection, which calls the hub.
+        caller.Value = clients.Add(connection);
         return backplane.WhenJoinedAsync();
     }
 
@@ -86,10 +90,7 @@ internal sealed class PaxtorHubLifetimeManager<THub> : HubLifetimeManager<THub>
         if (clients.Find(connectionId) is not { } client)
             return SendAsync(new Recipients(Audience.Connections, [connectionId], []), methodName, args);
         HubPayload payload = HubPayload.Of(client.Connection.Protocol, new InvocationMessage(methodName, args));
-        TaskCompletionSource written = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        return client.Write(payload, sender: null, written) is null
-            ? written.Task.WaitAsync(cancellationToken)
-            : Task.CompletedTask;
+        return client.WriteAsync(payload).WaitAsync(cancellationToken);
     }
 
     public override Task SendConnectionsAsync(
@@ -204,10 +205,10 @@ internal sealed class PaxtorHubLifetimeManager<THub> : HubLifetimeManager<THub>
     {
         byte[] frame = remote.WriteSend(recipients, new InvocationMessage(methodName, args), out HubPayload payload);
         Task sent = backplane.SendAsync(frame);
-        LocalSend local = new();
-        clients.Deliver(recipients, payload, local);
-        Task written = local.WaitAsync();
-        return sent.IsCompletedSuccessfully ? written : Task.WhenAll(sent, written);
+        clients.Deliver(recipients, payload);
+        // As without a backplane, the caller gets the message before the method's result, or before it is aborted.
+        caller.Value?.Flush();
+        return sent;
     }
 
     private Task ChangeGroupAsync(

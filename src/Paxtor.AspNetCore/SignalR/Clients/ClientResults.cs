@@ -32,7 +32,7 @@ internal sealed class ClientResults
             _ => End(id, null),
             null
         );
-        if (client.Write(payload, sender: null) is { } dropped)
+        if (client.Post(payload) is { } dropped)
             End(id, CompletionMessage.WithError(id, $"The invocation did not reach the client. {dropped.Explanation}"));
         return await answer.ConfigureAwait(false);
     }

@@ -5,8 +5,9 @@ using Microsoft.AspNetCore.SignalR;
 namespace Paxtor.AspNetCore.SignalR;
 
 /// <summary>
-/// Writes messages to one connection, in order. They wait here while its buffer is full, so that a slow client delays
-/// nobody else. Those that wait together are joined into one write, since each write is costly. Thread-safe.
+/// Writes messages to one connection, in order. They wait here for the thread pool, and while the connection's buffer
+/// is full, so that a slow client delays nobody else. Those that wait together are joined into one write, since writes
+/// are most of the cost of a broadcast. Thread-safe.
 /// </summary>
 /// <remarks>
 /// The connection has a queue of its own, but without a limit, and a write that finds it free overtakes those waiting.
@@ -19,7 +20,11 @@ internal sealed class HubClient(HubConnectionContext connection, string hub, Dro
     /// <summary>A queue that a burst has made longer gives its memory back.</summary>
     private const int KeptEntries = 256;
 
+    /// <summary>Guards the queue. It is not held during a write.</summary>
     private readonly Lock gate = new();
+
+    /// <summary>Keeps the writes in order. It is held while one is begun, but not while that waits for room.</summary>
+    private readonly Lock writing = new();
     private readonly Queue<Waiting> waiting = new();
 
     /// <summary>With stateful reconnect, SignalR numbers the writes, and the client numbers the messages.</summary>
@@ -27,15 +32,10 @@ internal sealed class HubClient(HubConnectionContext connection, string hub, Dro
     private readonly bool canJoin = connection.Features.Get<IStatefulReconnectFeature>() is null;
 #pragma warning restore CA2252
     private long waitingBytes;
+    private bool isScheduled;
 
-    /// <summary>Whether a write is in progress or scheduled. It schedules the next one.</summary>
-    private bool isWriting;
-
-    /// <summary>Whether that write waits for room in the connection's buffer.</summary>
+    /// <summary>Whether a write waits for room in the connection's buffer. Under <see cref="writing"/>.</summary>
     private bool isBlocked;
-
-    /// <summary>The senders that wait until the queue is written, or a write is blocked. Null for none.</summary>
-    private List<LocalSend>? senders;
 
     public HubConnectionContext Connection => connection;
 
@@ -45,68 +45,76 @@ internal sealed class HubClient(HubConnectionContext connection, string hub, Dro
     /// <summary>Its groups. Under the lock of <see cref="HubClients"/>.</summary>
     public HashSet<string> Groups { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Queues a message. The thread pool writes it, so that further ones can join it meanwhile.</summary>
-    /// <param name="payload">The message.</param>
-    /// <param name="sender">Waits for the write unless the connection is full. Null for none.</param>
-    /// <param name="written">
-    /// For a message to this client alone, which joins no other and so is written at once if possible. Completed when
-    /// the connection has taken the message, however long that takes, unless it was dropped.
-    /// </param>
-    /// <returns>Why the message was dropped, or null.</returns>
-    public DropReason? Write(HubPayload payload, LocalSend? sender, TaskCompletionSource? written = null)
+    /// <summary>Queues a message for the thread pool to write. Returns why it was dropped instead, or null.</summary>
+    public DropReason? Post(HubPayload payload)
+    {
+        DropReason? dropped = Enqueue(payload, written: null);
+        if (!Interlocked.Exchange(ref isScheduled, true))
+            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        return dropped;
+    }
+
+    /// <summary>
+    /// Writes a message after those that wait. Completes when the connection has it, or it is dropped.
+    /// </summary>
+    public Task WriteAsync(HubPayload payload)
+    {
+        TaskCompletionSource written = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        if (Enqueue(payload, written) is not null)
+            return Task.CompletedTask;
+        Flush();
+        return written.Task;
+    }
+
+    /// <summary>Writes the messages that wait now, on this thread, as far as the connection has room.</summary>
+    public void Flush()
+    {
+        lock (writing)
+        {
+            int left;
+            lock (gate)
+                left = waiting.Count;
+            while (left > 0 && !isBlocked && TakeBatch() is { } batch)
+            {
+                left -= batch.Count;
+                Task write = WriteBatchAsync(batch);
+                isBlocked = !write.IsCompleted;
+                if (isBlocked)
+                    _ = ResumeAfterAsync(write);
+            }
+        }
+    }
+
+    void IThreadPoolWorkItem.Execute()
+    {
+        Interlocked.Exchange(ref isScheduled, false);
+        Flush();
+    }
+
+    private DropReason? Enqueue(HubPayload payload, TaskCompletionSource? written)
     {
         string? protocol = connection.Protocol?.Name;
         // SignalR would abort the connection.
         if (!payload.TryGetContent(protocol, out ReadOnlyMemory<byte> content))
             return Drop($"a {protocol} client of {hub}", DropReason.MissingProtocol);
-
-        bool wasIdle;
-        bool isFull;
         lock (gate)
         {
-            wasIdle = !isWriting;
-            isFull = waitingBytes >= BackplaneLimits.ClientBytes;
-            isWriting = true;
-            if (!isFull)
+            if (waitingBytes < BackplaneLimits.ClientBytes)
             {
                 waiting.Enqueue(new Waiting(payload, content, written));
                 waitingBytes += payload.MemoryBytes;
-                if (sender is not null && !isBlocked)
-                {
-                    sender.AddClient();
-                    (senders ??= []).Add(sender);
-                }
+                return null;
             }
         }
 
-        if (isFull)
-            return Drop($"a client of {hub}", DropReason.SlowClient);
-        if (wasIdle && written is not null)
-            _ = WriteNextAsync();
-        else if (wasIdle)
-            Schedule();
-        return null;
+        return Drop($"a client of {hub}", DropReason.SlowClient);
     }
 
-    void IThreadPoolWorkItem.Execute() => _ = WriteNextAsync();
-
-    private static void Release(List<LocalSend>? served)
+    private async Task WriteBatchAsync(Batch batch)
     {
-        served?.ForEach(static sender => sender.RemoveClient());
-        served?.Clear();
-    }
-
-    private void Schedule() => ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
-
-    private async Task WriteNextAsync()
-    {
-        Batch batch = TakeBatch();
         try
         {
-            ValueTask write = connection.WriteAsync(batch.Message);
-            if (!write.IsCompleted)
-                OnBlocked(batch);
-            await write.ConfigureAwait(false);
+            await connection.WriteAsync(batch.Message).ConfigureAwait(false);
         }
 #pragma warning disable CA1031 // One connection must not fail a message for the others. The error is logged.
         catch (Exception e)
@@ -117,21 +125,26 @@ internal sealed class HubClient(HubConnectionContext connection, string hub, Dro
 
         if (batch.Rented is { } rented)
             ArrayPool<byte>.Shared.Return(rented);
-        // First, so that the caller's next message finds the connection idle.
-        bool hasMore = FinishWrite();
         batch.Written?.SetResult();
-        Release(batch.Senders);
-        if (hasMore)
-            Schedule();
     }
 
-    private Batch TakeBatch()
+    private async Task ResumeAfterAsync(Task write)
+    {
+        await write.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        lock (writing)
+            isBlocked = false;
+        Flush();
+    }
+
+    private Batch? TakeBatch()
     {
         lock (gate)
         {
+            if (waiting.Count == 0)
+                return null;
             Waiting next = Take();
             if (!canJoin || next.Written is not null || !IsNextJoinable(next.Content.Length))
-                return new Batch(next.Payload.Message, Count: 1, Rented: null, next.Written, TakeServedSenders());
+                return new Batch(next.Payload.Message, Count: 1, Rented: null, next.Written);
 
             byte[] joined = ArrayPool<byte>.Shared.Rent(JoinedBytes);
             next.Content.CopyTo(joined);
@@ -145,7 +158,7 @@ internal sealed class HubClient(HubConnectionContext connection, string hub, Dro
             }
 
             SerializedMessage all = new(connection.Protocol.Name, joined.AsMemory(0, length));
-            return new Batch(new SerializedHubMessage([all]), count, joined, Written: null, TakeServedSenders());
+            return new Batch(new SerializedHubMessage([all]), count, joined, Written: null);
         }
     }
 
@@ -156,33 +169,9 @@ internal sealed class HubClient(HubConnectionContext connection, string hub, Dro
     {
         Waiting next = waiting.Dequeue();
         waitingBytes -= next.Payload.MemoryBytes;
+        if (waiting is { Count: 0, Capacity: > KeptEntries })
+            waiting.TrimExcess();
         return next;
-    }
-
-    /// <summary>Returns the senders if all their messages have been taken.</summary>
-    private List<LocalSend>? TakeServedSenders() => waiting.Count == 0 ? Interlocked.Exchange(ref senders, null) : null;
-
-    private void OnBlocked(in Batch batch)
-    {
-        Release(batch.Senders);
-        lock (gate)
-        {
-            isBlocked = true;
-            Release(senders);
-        }
-    }
-
-    /// <summary>Returns whether more messages wait.</summary>
-    private bool FinishWrite()
-    {
-        lock (gate)
-        {
-            isBlocked = false;
-            isWriting = waiting.Count > 0;
-            if (!isWriting && waiting.Capacity > KeptEntries)
-                waiting.TrimExcess();
-            return isWriting;
-        }
     }
 
     private DropReason Drop(string recipient, DropReason reason)
@@ -201,7 +190,6 @@ internal sealed class HubClient(HubConnectionContext connection, string hub, Dro
         SerializedHubMessage Message,
         int Count,
         byte[]? Rented,
-        TaskCompletionSource? Written,
-        List<LocalSend>? Senders
+        TaskCompletionSource? Written
     );
 }

@@ -25,7 +25,7 @@ internal sealed class HubClients(string hub, DropLog drops)
 
     public HubClient? Find(string connectionId) => connections.GetValueOrDefault(connectionId);
 
-    public void Add(HubConnectionContext connection)
+    public HubClient Add(HubConnectionContext connection)
     {
         HubClient client = new(connection, hub, drops);
         lock (gate)
@@ -34,6 +34,8 @@ internal sealed class HubClients(string hub, DropLog drops)
             if (!string.IsNullOrEmpty(client.User))
                 users.Add(client.User, client);
         }
+
+        return client;
     }
 
     public void Remove(HubConnectionContext connection)
@@ -70,14 +72,11 @@ internal sealed class HubClients(string hub, DropLog drops)
     /// <summary>
     /// Passes a message to those of its recipients that are connected here, without waiting for them.
     /// </summary>
-    /// <param name="recipients">For whom it is.</param>
-    /// <param name="payload">The message.</param>
-    /// <param name="sender">See <see cref="HubClient.Write"/>.</param>
-    public void Deliver(in Recipients recipients, HubPayload payload, LocalSend? sender)
+    public void Deliver(in Recipients recipients, HubPayload payload)
     {
         if (recipients.Audience == Audience.All)
         {
-            Write(connections, recipients.Excluded, payload, sender);
+            Post(connections, recipients.Excluded, payload);
             return;
         }
 
@@ -86,23 +85,22 @@ internal sealed class HubClients(string hub, DropLog drops)
             if (recipients.Names[i] is not { } name)
                 continue;
             if (recipients.Audience == Audience.Connections)
-                Find(name)?.Write(payload, sender);
+                Find(name)?.Post(payload);
             else if ((recipients.Audience == Audience.Groups ? groups : users).Find(name) is { } clients)
-                Write(clients, recipients.Excluded, payload, sender);
+                Post(clients, recipients.Excluded, payload);
         }
     }
 
-    private static void Write(
+    private static void Post(
         ConcurrentDictionary<string, HubClient> clients,
         IReadOnlyList<string?> excluded,
-        HubPayload payload,
-        LocalSend? sender
+        HubPayload payload
     )
     {
         foreach ((string id, HubClient client) in clients)
         {
             if (excluded.Count == 0 || !excluded.Contains(id))
-                client.Write(payload, sender);
+                client.Post(payload);
         }
     }
 }

@@ -108,7 +108,7 @@ internal sealed class BackplaneInbox(DropLog drops)
         Activity? span = BackplaneTelemetry.StartDelivery(send.Trace);
         try
         {
-            clients.Deliver(Recipients.Read(send), HubPayload.Read(message, send.Payloads), sender: null);
+            clients.Deliver(Recipients.Read(send), HubPayload.Read(message, send.Payloads));
         }
         finally
         {

@@ -78,7 +78,7 @@ public sealed class BackplaneFaultTests : BackplaneCluster
         string[] sent = Numbers(40);
         foreach (string method in sent)
         {
-            await HubOf(sender).SendAllAsync(method, Megabyte).WaitAsync(Wait.Limit);
+            Assert.True(HubOf(sender).SendAllAsync(method, Megabyte).IsCompletedSuccessfully);
             await quick.UntilAsync(method);
             await Task.WhenAll(slow.Select(client => client.UntilAsync(sent[0])));
         }
@@ -102,6 +102,7 @@ public sealed class BackplaneFaultTests : BackplaneCluster
         FakeConnection client = await ConnectAsync(host, "client");
         client.OnWrite = () => reads.Task;
         await HubOf(host).SendAllAsync("1", []);
+        await client.UntilAsync("1");
         await HubOf(host).SendAllAsync("2", []);
         Task direct = HubOf(host).SendConnectionAsync("client", "3", [new string('x', 9 << 20)]);
         Assert.False(direct.IsCompleted);
@@ -128,7 +129,11 @@ public sealed class BackplaneFaultTests : BackplaneCluster
             client.UseStatefulReconnect();
         await ConnectAsync(host, client);
         foreach (string method in Numbers(10))
+        {
             await HubOf(host).SendAllAsync(method, []);
+            await client.UntilAsync("1");
+        }
+
         reads.SetResult();
         await DrainAsync(host);
         Assert.Equal(Numbers(10), client.Methods);
@@ -277,31 +282,6 @@ public sealed class BackplaneFaultTests : BackplaneCluster
 
         await Log.UntilAsync("or has stopped");
         Assert.Equal(1, LoggedDrops(""));
-    }
-
-    [Fact]
-    public async Task AnAwaitedSend_HasReachedTheLocalClients_AlsoWhileOthersKeepThemBusy()
-    {
-        (IHost local, IHost other) = (await StartAsync("a"), await StartAsync("b"));
-        FakeConnection client = await ConnectAsync(local, "client");
-        using SemaphoreSlim writing = new(0);
-        client.OnWrite = () =>
-        {
-            writing.Release();
-            thaw.Wait(Wait.Limit);
-            return Task.CompletedTask;
-        };
-        await HubOf(other).SendAllAsync("remote", []);
-        Assert.True(await writing.WaitAsync(Wait.Limit));
-
-        Task sent = HubOf(local).SendAllAsync("kicked", []);
-
-        Assert.False(sent.IsCompleted);
-        client.OnWrite = static () => new TaskCompletionSource().Task;
-        thaw.Set();
-        // The connection has taken the message, but its buffer is full now, which must not delay the sender.
-        await sent.WaitAsync(Wait.Limit);
-        Assert.Equal(["remote", "kicked"], client.Methods);
     }
 
     [Fact]

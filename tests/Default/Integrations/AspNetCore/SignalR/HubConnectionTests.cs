@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http.Connections;
 using Microsoft.AspNetCore.SignalR;
@@ -9,12 +10,14 @@ using Microsoft.Extensions.Logging;
 
 namespace Paxtor.AspNetCore.Tests.SignalR;
 
-/// <summary>A real client is asked for results, by its own instance and by a worker.</summary>
-public sealed class ClientResultTests : BackplaneCluster
+/// <summary>A real client is asked for results, by its own instance and by a worker, and is sent away.</summary>
+public sealed class HubConnectionTests : BackplaneCluster
 {
     public interface IBuyer
     {
         Task<Offer?> Bid(Offer asked);
+
+        Task Heard(string text);
 
         Task<int> Count(CancellationToken cancellationToken);
     }
@@ -65,6 +68,24 @@ public sealed class ClientResultTests : BackplaneCluster
         await FailsAsync<Exception>("disconnected", abandoned);
     }
 
+    [Fact]
+    public async Task ABroadcastOfAHubMethod_ReachesItsCaller_BeforeAnAbort()
+    {
+        WebApplication web = await StartWebAsync();
+        await using HubConnection client = Client(web, isMessagePack: false);
+        Channel<string> heard = Channel.CreateUnbounded<string>();
+        client.On<string>("Heard", text => heard.Writer.WriteAsync(text).AsTask());
+        await client.StartAsync();
+
+        await client.SendAsync(nameof(AuctionHub.CloseAsync), 100);
+
+        string[] expected = [.. Enumerable.Range(1, 100).Select(static n => $"{n}")];
+        Assert.Equal(
+            expected,
+            await heard.Reader.ReadAllAsync().Take(100).ToArrayAsync().AsTask().WaitAsync(Wait.Limit)
+        );
+    }
+
     private static async Task FailsAsync<T>(string text, Task call)
         where T : Exception
     {
@@ -103,5 +124,12 @@ public sealed class ClientResultTests : BackplaneCluster
     public sealed class AuctionHub : Hub<IBuyer>
     {
         public string GetId() => Context.ConnectionId;
+
+        public async Task CloseAsync(int notices)
+        {
+            for (int notice = 1; notice <= notices; notice++)
+                await Clients.All.Heard($"{notice}");
+            Context.Abort();
+        }
     }
 }
