@@ -206,7 +206,7 @@ internal sealed class PaxtorHubLifetimeManager<THub> : HubLifetimeManager<THub>
         byte[] frame = remote.WriteSend(recipients, new InvocationMessage(methodName, args), out HubPayload payload);
         Task sent = backplane.SendAsync(frame);
         clients.Deliver(recipients, payload);
-        // As without a backplane, the caller gets the message before the method's result, or before it is aborted.
+        // Unless its connection is busy, the caller then gets the message before the method's result or an abort.
         caller.Value?.Flush();
         return sent;
     }

@@ -34,7 +34,7 @@ internal sealed class HubClient(HubConnectionContext connection, string hub, Dro
     private long waitingBytes;
     private bool isScheduled;
 
-    /// <summary>Whether a write waits for room in the connection's buffer. Under <see cref="writing"/>.</summary>
+    /// <summary>Whether a write waits for room, or for a write of SignalR's own. Under <see cref="writing"/>.</summary>
     private bool isBlocked;
 
     public HubConnectionContext Connection => connection;
@@ -66,7 +66,7 @@ internal sealed class HubClient(HubConnectionContext connection, string hub, Dro
         return written.Task;
     }
 
-    /// <summary>Writes the messages that wait now, on this thread, as far as the connection has room.</summary>
+    /// <summary>Writes the messages that wait now, on this thread, until one has to wait for the connection.</summary>
     public void Flush()
     {
         lock (writing)

@@ -19,11 +19,11 @@ public sealed class BackplaneFaultTests : BackplaneCluster
 
     private readonly ManualResetEventSlim thaw = new();
 
+    /// <summary>The event is not disposed, since the thread pool may still write to a client.</summary>
     public override async ValueTask DisposeAsync()
     {
         thaw.Set();
         await base.DisposeAsync();
-        thaw.Dispose();
     }
 
     [Fact]
