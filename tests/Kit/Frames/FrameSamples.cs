@@ -213,6 +213,9 @@ internal static class FrameSamples
             case ProcessFrameKind.Activity:
                 ActivityFrame.Read(message);
                 break;
+            case ProcessFrameKind.Backplane:
+                // The link passes it on unread.
+                break;
             case ProcessFrameKind.Closing:
                 ClosingFrame.Read(message);
                 break;

@@ -114,14 +114,14 @@ public sealed partial class TelemetryTests
             Assert.False(string.IsNullOrEmpty(i.Description) || string.IsNullOrEmpty(i.Unit), i.Name)
         );
 
-        // Those of pools and PostgreSQL are held to the guide by the tests of their own libraries.
+        // Those of pools, PostgreSQL and SignalR are held to the guide by the tests of their own libraries.
         string guide = Tree.Read("docs/reference/metrics.md");
         Assert.Equal(
             published.Keys.Order(StringComparer.Ordinal),
             Named()
                 .Matches(guide)
                 .Select(static m => m.Groups[1].Value)
-                .Where(static n => n.Split('.')[1] is not ("pool" or "postgresql"))
+                .Where(static n => n.Split('.')[1] is not ("pool" or "postgresql" or "signalr"))
                 .Distinct()
                 .Order(StringComparer.Ordinal)
         );
@@ -150,7 +150,7 @@ public sealed partial class TelemetryTests
     private static partial Regex Named();
 
     [GeneratedRegex(
-        @"\bpaxtor_(?!postgresql|node|cluster|lock_outcome|session_loss|exit_kind|outbox_state|"
+        @"\bpaxtor_(?!postgresql|signalr|node|cluster|lock_outcome|session_loss|exit_kind|outbox_state|"
             + "singleton_(key|outcome)|queue_(name|state|outcome)|build_v|callback_k)[a-z_]+"
     )]
     private static partial Regex Queried();

@@ -29,6 +29,7 @@ public sealed partial class DashboardTests
         "paxtor_queue_outcome",
         "paxtor_exit_kind",
         "paxtor_outbox_state",
+        "paxtor_signalr_reason",
         "paxtor_build_version",
         "paxtor_callback_kind",
     ];
@@ -120,6 +121,7 @@ public sealed partial class DashboardTests
                     "Paxtor.Etcd",
                     "Paxtor.PostgreSql",
                     "Paxtor.JobQueues",
+                    "Paxtor.AspNetCore",
                 ]
         )
         {

@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.SignalR.Protocol;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using Paxtor.AspNetCore.SignalR;
 
 namespace Paxtor.AspNetCore.Tests.SignalR;
 
@@ -128,6 +129,9 @@ public sealed class BackplaneSetupTests : BackplaneCluster
             && counted.GetValueOrDefault("paxtor.signalr.dropped missing_protocol") > 0
             && spans.Any(span => span.OperationName == "paxtor.signalr.deliver" && span.ParentSpanId == request.SpanId)
         );
+        string guide = Tree.Read("docs/reference/metrics.md");
+        string[] names = ["paxtor.signalr.sent", "paxtor.signalr.dropped", .. DropReason.All.Select(static r => r.Tag)];
+        Assert.All(names, name => Assert.Contains($"`{name}`", guide, StringComparison.Ordinal));
     }
 
     [Fact]
