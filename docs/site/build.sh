@@ -14,7 +14,7 @@ root=$PWD
 dotnet tool restore >/dev/null
 dotnet restore Packages.slnf -v q
 # docfx compiles the libraries itself, with these source generators.
-for project in Paxtor.Generators{,.CodeFixes,.Protobuf}; do
+for project in Paxtor.Generators{,.CodeFixes,.Loop,.Protobuf}; do
     dotnet build "src/$project" -c Release --no-restore -v q -clp:NoSummary
 done
 

@@ -16,6 +16,7 @@ namespace Paxtor.Coordination;
 /// effect after an <see cref="OutcomeUnknownException"/>, so callers must fence their writes by comparing the mod
 /// revision of a key that they own.</para>
 /// </remarks>
+[OnLoop]
 public interface ICoordinationStore : IAsyncDisposable
 {
     /// <summary>The event loop of the node that uses the store.</summary>

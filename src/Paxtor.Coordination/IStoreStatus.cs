@@ -1,9 +1,12 @@
+using Paxtor.Foundation.Loop;
+
 namespace Paxtor.Coordination;
 
 /// <summary>
 /// An optional interface through which an engine reports its status for health checks and diagnostics. Use it only on
 /// the event loop.
 /// </summary>
+[OnLoop]
 public interface IStoreStatus
 {
     /// <summary>The highest revision of the store that this node has seen.</summary>

@@ -1,3 +1,5 @@
+using Paxtor.Foundation.Loop;
+
 namespace Paxtor.Coordination;
 
 /// <summary>
@@ -6,6 +8,7 @@ namespace Paxtor.Coordination;
 public interface IWatch : IDisposable { }
 
 /// <summary>Receives the changes that a watch reports. Called on the event loop.</summary>
+[OnLoop]
 public interface IWatchObserver
 {
     /// <summary>Called with all changes of one or more revisions, in revision order.</summary>

@@ -1,9 +1,12 @@
+using Paxtor.Foundation.Loop;
+
 namespace Paxtor.Coordination;
 
 /// <summary>
 /// Helps an engine implement <see cref="ICoordinationStore.ObserveQuorum"/> by tracking and notifying the observers.
 /// Use it only on the event loop.
 /// </summary>
+[OnLoop]
 public sealed class QuorumObservers
 {
     private Registration[] registrations = [];

@@ -1,12 +1,13 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Coordination;
 using Paxtor.Etcd.Wire;
+using Paxtor.Foundation.Loop;
 
 namespace Paxtor.Etcd;
 
 /// <summary>
 /// Checks that all responses come from one etcd cluster whose history only grows. Otherwise the node must have no
-/// session. On the loop.
+/// session.
 /// </summary>
 /// <remarks>
 /// <para>A cluster that is restored from a snapshot keeps the leases of the snapshot and, with the same flags, its id.
@@ -14,6 +15,7 @@ namespace Paxtor.Etcd;
 /// <para>The node goes on when the token base is at least the greatest token that it knew of. It is not enough that the
 /// revision catches up, because other nodes may have seen a greater one.</para>
 /// </remarks>
+[OnLoop]
 internal sealed partial class ContinuityGuard(ILogger logger)
 {
     /// <summary>The cluster of each endpoint, by its last response. A failure does not erase it.</summary>

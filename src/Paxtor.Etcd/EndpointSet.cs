@@ -7,9 +7,7 @@ using Paxtor.Foundation.Wire;
 
 namespace Paxtor.Etcd;
 
-/// <summary>
-/// Chooses the member of etcd that serves this node, and knows whether there is a quorum. On the loop.
-/// </summary>
+/// <summary>Chooses the member of etcd that serves this node, and knows whether there is a quorum.</summary>
 /// <remarks>
 /// <para>One member serves all requests. Linearizable responses prove that it reaches a quorum: those to ordinary calls
 /// or, without any, to a probe. When it fails or responds slowly, all members are probed at once, and the first that
@@ -18,6 +16,7 @@ namespace Paxtor.Etcd;
 /// <para>At the start, no member serves until each has responded or failed. Otherwise two nodes that list the same two
 /// clusters could each take a lock in the one that responded first.</para>
 /// </remarks>
+[OnLoop]
 internal sealed partial class EndpointSet : IDisposable
 {
     /// <summary>The interval at which the state is checked.</summary>
@@ -272,6 +271,7 @@ internal sealed partial class EndpointSet : IDisposable
         _ = CallAsync(endpoint, probe, Token);
     }
 
+#pragma warning disable LOOP001 // It continues on the connection's thread, and posts the reply to the loop.
     private async Task CallAsync(EtcdEndpoint endpoint, Probe probe, string? usedToken)
     {
         Task<GrpcReply> call = endpoint.Channel.CallAsync(
@@ -293,6 +293,7 @@ internal sealed partial class EndpointSet : IDisposable
             (Set: this, Endpoint: endpoint, Probe: probe, Token: usedToken, Reply: reply)
         );
     }
+#pragma warning restore LOOP001
 
     private void OnReply(EtcdEndpoint endpoint, Probe probe, string? usedToken, GrpcReply reply)
     {
@@ -388,6 +389,7 @@ internal sealed partial class EndpointSet : IDisposable
             _ = AskStatusAsync(endpoint, Token);
     }
 
+#pragma warning disable LOOP001 // It continues on the connection's thread, and posts the reply to the loop.
     private async Task AskStatusAsync(EtcdEndpoint endpoint, string? usedToken)
     {
         using CancellationTokenSource timeout = new(loop.Timeouts.EtcdProbe, TimeProvider.System);
@@ -408,6 +410,7 @@ internal sealed partial class EndpointSet : IDisposable
             (Set: this, Endpoint: endpoint, Version: await VersionPage.ReadAsync(channel).ConfigureAwait(false))
         );
     }
+#pragma warning restore LOOP001
 
     private void OnStatus(EtcdEndpoint endpoint, EtcdMemberStatus status)
     {
@@ -455,7 +458,8 @@ internal sealed partial class EndpointSet : IDisposable
     private static partial void LogOldVersion(ILogger logger, Uri endpoint, string version, string recommended);
 }
 
-/// <summary>One member of the etcd cluster: its address, the connections to it, and its state. On the loop.</summary>
+/// <summary>One member of the etcd cluster: its address, the connections to it, and its state.</summary>
+[OnLoop]
 internal sealed class EtcdEndpoint(Uri address, Func<GrpcChannel> connect)
 {
     private GrpcChannel? channel;

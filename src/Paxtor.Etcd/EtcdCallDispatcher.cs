@@ -7,8 +7,9 @@ namespace Paxtor.Etcd;
 
 /// <summary>
 /// Sends calls to the member that serves, and holds them while none does. A call is sent again if it was not carried
-/// out or only reads. Each call completes by its deadline. On the loop.
+/// out or only reads. Each call completes by its deadline.
 /// </summary>
+[OnLoop]
 internal sealed class EtcdCallDispatcher
 {
     /// <summary>The limit of calls that are not completed.</summary>

@@ -8,7 +8,8 @@ using Paxtor.Node;
 
 namespace Paxtor.Etcd;
 
-/// <summary>Explains and logs etcd's denials, and knows whether it denies this node everything. On the loop.</summary>
+/// <summary>Explains and logs etcd's denials, and knows whether it denies this node everything.</summary>
+[OnLoop]
 internal sealed partial class EtcdDenials(EventLoop loop, EtcdSettings settings, ILogger logger)
 {
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);

@@ -6,7 +6,7 @@ using Paxtor.Foundation.Wire;
 
 namespace Paxtor.Etcd;
 
-/// <summary>Renews leases, and confirms each renewal by a linearizable read. On the loop.</summary>
+/// <summary>Renews leases, and confirms each renewal by a linearizable read.</summary>
 /// <remarks>
 /// <para>etcd's leader renews leases in its memory. A deposed leader that does not know it yet may confirm a renewal
 /// that its successor never hears of. The lease would then end earlier than promised. So a linearizable read follows
@@ -16,6 +16,7 @@ namespace Paxtor.Etcd;
 /// <para>A new leader of an older etcd may report that a lease does not exist, because it has not applied the grant
 /// yet. So that report counts only when it comes twice, with a linearizable read between.</para>
 /// </remarks>
+[OnLoop]
 internal sealed class EtcdLeaseKeepAlive
 {
     private readonly EventLoop loop;
@@ -62,14 +63,14 @@ internal sealed class EtcdLeaseKeepAlive
         {
             // The read waits until a member serves. It fails when none does in time.
             if (endpoints.Ready is null)
-                await ReadTermAsync(deadline).ConfigureAwait(false);
-            if (await AskAsync(lease, deadline).ConfigureAwait(false) is not { } answer)
+                await ReadTermAsync(deadline);
+            if (await AskAsync(lease, deadline) is not { } answer)
             {
-                await ReadTermAsync(deadline).ConfigureAwait(false);
+                await ReadTermAsync(deadline);
                 continue;
             }
 
-            ulong term = await ReadTermAsync(deadline).ConfigureAwait(false);
+            ulong term = await ReadTermAsync(deadline);
             if (term != answer.Header.Term)
                 continue;
             if (answer.TimeToLiveSeconds > 0)
@@ -105,7 +106,7 @@ internal sealed class EtcdLeaseKeepAlive
 
         try
         {
-            return await stream.AskAsync(lease).ConfigureAwait(false);
+            return await stream.AskAsync(lease);
         }
         finally
         {
@@ -124,9 +125,7 @@ internal sealed class EtcdLeaseKeepAlive
 
     private async ValueTask<ulong> ReadTermAsync(long deadline)
     {
-        CallAnswer answer = await calls
-            .CallAsync(GrpcMethod.Range, probeFrame, writes: false, deadline)
-            .ConfigureAwait(false);
+        CallAnswer answer = await calls.CallAsync(GrpcMethod.Range, probeFrame, writes: false, deadline);
         if (answer.Verdict != CallVerdict.Done)
             throw new NoQuorumException($"etcd did not confirm the renewal of a lease: {answer.Message}.");
         return ResponseHeader.Of(answer.Body).Term;
@@ -134,6 +133,7 @@ internal sealed class EtcdLeaseKeepAlive
 }
 
 /// <summary>The stream that renews all leases of this store. Responses come in the order of the requests.</summary>
+[OnLoop]
 internal sealed class KeepAliveStream(EventLoop loop, EndpointSet endpoints, ContinuityGuard guard, LeaseCodec codec)
     : IGrpcStreamHandler
 {

@@ -5,7 +5,7 @@ using Paxtor.Foundation.Time;
 
 namespace Paxtor.Etcd;
 
-/// <summary>Gets the user's token. On the loop.</summary>
+/// <summary>Gets the user's token.</summary>
 /// <remarks>
 /// A login costs a member about 100 ms of processor time for bcrypt, even if the client stops waiting, and the nodes of
 /// a cluster often log in at the same moment. So a node sends one login at a time, to a member that has just responded,
@@ -16,6 +16,7 @@ namespace Paxtor.Etcd;
 /// <param name="guard">Checks the cluster of each response.</param>
 /// <param name="logger">The log.</param>
 /// <param name="onEnded">Called after a login with its member, and with the reason if it has failed.</param>
+[OnLoop]
 internal sealed partial class EtcdLogin(
     EventLoop loop,
     EtcdUser? user,
@@ -119,6 +120,7 @@ internal sealed partial class EtcdLogin(
     private bool HasPassed(TimeSpan first, long since) =>
         loop.Time.GetElapsedTime(since) >= new Backoff(first, Timeout).Delay(failures);
 
+#pragma warning disable LOOP001 // It runs off the loop, and posts the reply to the loop.
     /// <summary>Reads the password, and sends it unless it is the one to skip.</summary>
     private async Task SendAsync(GrpcChannel channel, string? skipped, CancellationToken cancellationToken)
     {
@@ -134,6 +136,7 @@ internal sealed partial class EtcdLogin(
 
         loop.Post(static s => s.Login.OnEnded(s.Password, s.Reply), (Login: this, Password: password, Reply: reply));
     }
+#pragma warning restore LOOP001
 
     private void OnEnded(string password, GrpcReply? sent)
     {

@@ -15,6 +15,7 @@ namespace Paxtor.Etcd;
 /// own lock service. While the <see cref="ContinuityGuard"/> blocks the node, the store grants and renews no lease, and
 /// attaches no key to one. Other requests pass, so that an operator can raise the tokens.
 /// </remarks>
+[OnLoop]
 internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVoterReader
 {
     private readonly QuorumObservers observers = new();
@@ -94,8 +95,8 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
         Loop.AssertCurrent();
         Check(StoreRequestValidator.Validate(transaction, Limits));
         if (NarrowedReads.AppliesTo(transaction))
-            return await narrowedReads.ReadAsync(transaction).ConfigureAwait(false);
-        return await SendAsync(transaction).ConfigureAwait(false);
+            return await narrowedReads.ReadAsync(transaction);
+        return await SendAsync(transaction);
     }
 
     private async ValueTask<TransactionResult> SendAsync(Transaction transaction)
@@ -107,14 +108,12 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
             throw new NoQuorumException(guard.Problem);
         int epoch = guard.Expected.Epoch;
         long deadline = calls.Deadline;
-        CallAnswer answer = await calls
-            .CallAsync(TransactionWriter.MethodOf(transaction), frame, writes, deadline)
-            .ConfigureAwait(false);
+        CallAnswer answer = await calls.CallAsync(TransactionWriter.MethodOf(transaction), frame, writes, deadline);
         switch (answer.Verdict)
         {
             case CallVerdict.Done:
                 if (BeginsSession(transaction))
-                    await ReadTokenKeysAsync(deadline).ConfigureAwait(false);
+                    await ReadTokenKeysAsync(deadline);
                 if (guard.IsBlocked && UsesLease(transaction))
                     throw new OutcomeUnknownException(guard.Problem);
                 TransactionResult result = Read(transaction, answer.Body, writes);
@@ -122,7 +121,7 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
                 calls.Quota.Executed(transaction, result);
                 return result;
             case CallVerdict.LeaseNotFound:
-                throw new LeaseNotFoundException(await FindMissingAsync(transaction, deadline).ConfigureAwait(false));
+                throw new LeaseNotFoundException(await FindMissingAsync(transaction, deadline));
             case CallVerdict.AnswerTooLarge when writes:
                 throw new OutcomeUnknownException($"{answer.Message} etcd executed the transaction.");
             case CallVerdict.AnswerTooLarge:
@@ -139,9 +138,7 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
         Check(StoreRequestValidator.Validate(lease, timeToLive));
         ThrowIfBlocked();
         byte[] frame = leaseCodec.WriteGrant(lease, (long)Math.Ceiling(timeToLive.TotalSeconds));
-        CallAnswer answer = await calls
-            .CallAsync(GrpcMethod.LeaseGrant, frame, writes: true, calls.Deadline)
-            .ConfigureAwait(false);
+        CallAnswer answer = await calls.CallAsync(GrpcMethod.LeaseGrant, frame, writes: true, calls.Deadline);
         if (answer.Verdict == CallVerdict.LeaseExists)
             throw new LeaseExistsException(lease);
         if (answer.Verdict != CallVerdict.Done)
@@ -157,7 +154,7 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
         Loop.AssertCurrent();
         Check(StoreRequestValidator.Validate(lease));
         ThrowIfBlocked();
-        TimeSpan timeToLive = await leases.KeepAliveAsync(lease).ConfigureAwait(false);
+        TimeSpan timeToLive = await leases.KeepAliveAsync(lease);
         ThrowIfBlocked();
         return timeToLive;
     }
@@ -167,9 +164,12 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
     {
         Loop.AssertCurrent();
         Check(StoreRequestValidator.Validate(lease));
-        CallAnswer answer = await calls
-            .CallAsync(GrpcMethod.LeaseRevoke, leaseCodec.WriteId(lease), writes: true, calls.Deadline)
-            .ConfigureAwait(false);
+        CallAnswer answer = await calls.CallAsync(
+            GrpcMethod.LeaseRevoke,
+            leaseCodec.WriteId(lease),
+            writes: true,
+            calls.Deadline
+        );
         if (answer.Verdict == CallVerdict.LeaseNotFound)
             throw new LeaseNotFoundException(lease);
         if (answer.Verdict != CallVerdict.Done)
@@ -182,7 +182,7 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
         Dictionary<long, TimeSpan> left = [];
         foreach (LeaseId lease in wanted)
         {
-            if (await ReadSecondsAsync(lease, calls.Deadline).ConfigureAwait(false) is >= 0 and var seconds)
+            if (await ReadSecondsAsync(lease, calls.Deadline) is >= 0 and var seconds)
                 left[lease.Value] = TimeSpan.FromSeconds(seconds);
         }
 
@@ -204,9 +204,12 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
     /// <summary>Compacts etcd's history up to a revision. For tests.</summary>
     internal async ValueTask CompactAsync(long revision)
     {
-        CallAnswer answer = await calls
-            .CallAsync(GrpcMethod.Compact, MaintenanceCodec.WriteCompact(revision), writes: true, calls.Deadline)
-            .ConfigureAwait(false);
+        CallAnswer answer = await calls.CallAsync(
+            GrpcMethod.Compact,
+            MaintenanceCodec.WriteCompact(revision),
+            writes: true,
+            calls.Deadline
+        );
         if (answer.Verdict != CallVerdict.Done)
             throw Refused(answer);
     }
@@ -280,7 +283,7 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
     {
         try
         {
-            await calls.CallAsync(GrpcMethod.Range, probeFrame, writes: false, deadline).ConfigureAwait(false);
+            await calls.CallAsync(GrpcMethod.Range, probeFrame, writes: false, deadline);
         }
         catch (StoreException e) when (e is NoQuorumException or PermissionDeniedException)
         {
@@ -300,7 +303,7 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
     {
         try
         {
-            await CommitAsync(transaction).ConfigureAwait(false);
+            await CommitAsync(transaction);
         }
         catch (StoreException e)
         {
@@ -340,7 +343,7 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
         ];
         foreach (LeaseId lease in named.Length > 1 ? named : [])
         {
-            if (await ReadSecondsAsync(lease, deadline).ConfigureAwait(false) < 0)
+            if (await ReadSecondsAsync(lease, deadline) < 0)
                 return lease;
         }
 
@@ -349,9 +352,12 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
 
     private async ValueTask<long?> ReadSecondsAsync(LeaseId lease, long deadline)
     {
-        CallAnswer answer = await calls
-            .CallAsync(GrpcMethod.LeaseTimeToLive, leaseCodec.WriteId(lease), writes: false, deadline)
-            .ConfigureAwait(false);
+        CallAnswer answer = await calls.CallAsync(
+            GrpcMethod.LeaseTimeToLive,
+            leaseCodec.WriteId(lease),
+            writes: false,
+            deadline
+        );
         return answer.Verdict == CallVerdict.Done ? LeaseCodec.Read(answer.Body).TimeToLiveSeconds : null;
     }
 

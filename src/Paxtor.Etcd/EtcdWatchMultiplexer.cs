@@ -8,13 +8,14 @@ namespace Paxtor.Etcd;
 
 /// <summary>
 /// Runs all watches of this store on one stream to the member that serves. When another member takes over, the watches
-/// resume there from their next revisions. On the loop.
+/// resume there from their next revisions.
 /// </summary>
 /// <remarks>
 /// The revision in the header of a response does not show how far a watch is. While the watch catches up, etcd sends
 /// the present revision with each part of the past. So observers are notified up to the revision of the last change.
 /// That revision is complete, since the watch does not ask for fragments.
 /// </remarks>
+[OnLoop]
 internal sealed partial class EtcdWatchMultiplexer : IGrpcStreamHandler
 {
     /// <summary>The limit of watches.</summary>

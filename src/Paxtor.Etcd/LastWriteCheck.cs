@@ -1,14 +1,16 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Coordination;
 using Paxtor.Etcd.Wire;
+using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Wire;
 
 namespace Paxtor.Etcd;
 
 /// <summary>
 /// Finds a restore that the revision does not show, because other writers have caught up while this node was not
-/// connected. After each reconnection it looks for the node's last leased key in etcd's history. On the loop.
+/// connected. After each reconnection it looks for the node's last leased key in etcd's history.
 /// </summary>
+[OnLoop]
 internal sealed partial class LastWriteCheck(
     EtcdCallDispatcher calls,
     ContinuityGuard guard,
@@ -40,9 +42,12 @@ internal sealed partial class LastWriteCheck(
             return;
         try
         {
-            CallAnswer answer = await calls
-                .CallAsync(GrpcMethod.Range, writer.WriteReadAt(key, revision), writes: false, calls.Deadline)
-                .ConfigureAwait(false);
+            CallAnswer answer = await calls.CallAsync(
+                GrpcMethod.Range,
+                writer.WriteReadAt(key, revision),
+                writes: false,
+                calls.Deadline
+            );
             if (
                 answer.Verdict == CallVerdict.Done
                 && epoch == guard.Expected.Epoch

@@ -1,8 +1,9 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 
 namespace Paxtor.Etcd;
 
-/// <summary>Keeps reads of the first keys of a range fast, however large the range is. On the loop.</summary>
+/// <summary>Keeps reads of the first keys of a range fast, however large the range is.</summary>
 /// <remarks>
 /// <para>etcd walks a whole range to count it, even for a read with a limit. Draining a backlog page by page would
 /// therefore take time in proportion to the square of its size.</para>
@@ -11,6 +12,7 @@ namespace Paxtor.Etcd;
 /// Otherwise the bound is dropped and the transaction is repeated, so an outdated bound costs only time.</para>
 /// </remarks>
 /// <param name="send">Sends a transaction to etcd.</param>
+[OnLoop]
 internal sealed class NarrowedReads(Func<Transaction, ValueTask<TransactionResult>> send)
 {
     /// <summary>Counting fewer keys costs etcd less than the requests that would avoid it.</summary>
@@ -31,7 +33,7 @@ internal sealed class NarrowedReads(Func<Transaction, ValueTask<TransactionResul
         while (true)
         {
             Operation[] sent = Array.ConvertAll(gets, Narrow);
-            TransactionResult result = await send(transaction with { Then = sent }).ConfigureAwait(false);
+            TransactionResult result = await send(transaction with { Then = sent });
             bool isComplete = true;
             for (int i = 0; i < gets.Length; i++)
             {
@@ -46,7 +48,7 @@ internal sealed class NarrowedReads(Func<Transaction, ValueTask<TransactionResul
             for (int i = 0; i < gets.Length; i++)
             {
                 if (CanNarrow(gets[i]))
-                    await AddBoundIfLargeAsync(sent[i], result.Results[i].Count).ConfigureAwait(false);
+                    await AddBoundIfLargeAsync(sent[i], result.Results[i].Count);
             }
 
             return result;
@@ -90,7 +92,7 @@ internal sealed class NarrowedReads(Func<Transaction, ValueTask<TransactionResul
         try
         {
             Operation lookAhead = Operation.Get(get.Range, limit: distance) with { IgnoresValues = true };
-            KeyValue[] keys = (await send(Transaction.Of(lookAhead)).ConfigureAwait(false)).Results[0].Items;
+            KeyValue[] keys = (await send(Transaction.Of(lookAhead))).Results[0].Items;
             if (bounds.Count == MaxBounds)
                 bounds.Clear();
             if (keys.Length == distance)

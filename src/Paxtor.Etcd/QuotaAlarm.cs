@@ -1,14 +1,16 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Coordination;
 using Paxtor.Etcd.Wire;
+using Paxtor.Foundation.Loop;
 using Paxtor.Store;
 
 namespace Paxtor.Etcd;
 
-/// <summary>Knows whether etcd rejects this node's writes because its database is full. On the loop.</summary>
+/// <summary>Knows whether etcd rejects this node's writes because its database is full.</summary>
 /// <remarks>
 /// A full etcd has a quorum, renews leases and serves reads, so the node keeps its session and its member.
 /// </remarks>
+[OnLoop]
 internal sealed partial class QuotaAlarm(TimeProvider time, ILogger logger)
 {
     /// <summary>The cause and the remedy.</summary>

@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using Paxtor.Foundation.Loop;
 
 namespace Paxtor.Transport;
 
@@ -6,6 +7,7 @@ namespace Paxtor.Transport;
 /// Receives the frames and events of an <see cref="INetwork"/>. Called on the node's event loop, never within a call to
 /// the network.
 /// </summary>
+[OnLoop]
 [EditorBrowsable(EditorBrowsableState.Never)]
 public interface INetworkHandler
 {

@@ -2,10 +2,11 @@ using Paxtor.Foundation.Loop;
 
 namespace Paxtor.Etcd.Wire;
 
-/// <summary>A bidirectional stream of messages. On the loop.</summary>
+/// <summary>A bidirectional stream of messages.</summary>
 /// <remarks>
 /// The connection's thread posts each message to the loop. If the loop is slow, reading and the server wait.
 /// </remarks>
+[OnLoop]
 internal sealed class GrpcStream
 {
     private const int MessagesAhead = 32;
@@ -83,6 +84,7 @@ internal sealed class GrpcStream
 }
 
 /// <summary>Handles what comes on a stream. Called on the loop.</summary>
+[OnLoop]
 internal interface IGrpcStreamHandler
 {
     /// <summary>Handles a message.</summary>

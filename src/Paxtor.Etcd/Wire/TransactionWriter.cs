@@ -1,9 +1,11 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Wire;
 
 namespace Paxtor.Etcd.Wire;
 
-/// <summary>Writes transactions in etcd's format. On the loop.</summary>
+/// <summary>Writes transactions in etcd's format.</summary>
+[OnLoop]
 internal sealed class TransactionWriter(KeySpace keys)
 {
     private const int Ascending = 1;

@@ -8,6 +8,7 @@ namespace Paxtor.Foundation.Loop;
 /// call that completes the source.
 /// </summary>
 /// <typeparam name="T">The type of the result.</typeparam>
+[OnLoop]
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class LoopCompletion<T> : LoopItem, IValueTaskSource<T>, IValueTaskSource
 {

@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 
 namespace Paxtor.JobQueues;
 
@@ -24,7 +25,8 @@ internal sealed record JobSelection(IReadOnlyList<QueuedJobState> States, string
 /// <param name="RecurringKept">The recurring jobs that were selected, and keep their schedules.</param>
 internal sealed record DeletedJobs(int Count, int RecurringKept);
 
-/// <summary>Deletes the jobs of a selection. On the loop.</summary>
+/// <summary>Deletes the jobs of a selection.</summary>
+[OnLoop]
 internal sealed class JobDeletion(QueueClient client, JobSelection selection, CancellationToken stop)
 {
     private readonly HashSet<string> recurring = new(StringComparer.Ordinal);
@@ -48,7 +50,7 @@ internal sealed class JobDeletion(QueueClient client, JobSelection selection, Ca
             while (!scan.IsDone)
             {
                 stop.ThrowIfCancellationRequested();
-                await DeleteAsync(await scan.StepAsync().ConfigureAwait(false)).ConfigureAwait(false);
+                await DeleteAsync(await scan.StepAsync());
             }
         }
 
@@ -63,7 +65,7 @@ internal sealed class JobDeletion(QueueClient client, JobSelection selection, Ca
 
     private async ValueTask DeleteAsync(List<(KeyValue Entry, StoredJob Job)> found)
     {
-        HashSet<string> later = await FindLaterAsync(found).ConfigureAwait(false);
+        HashSet<string> later = await FindLaterAsync(found);
         List<ValueTask<bool>> changes = [];
         foreach ((_, StoredJob job) in found.Where(one => !later.Contains(one.Job.Id)))
         {
@@ -74,7 +76,7 @@ internal sealed class JobDeletion(QueueClient client, JobSelection selection, Ca
         }
 
         foreach (ValueTask<bool> change in changes)
-            deleted += await change.ConfigureAwait(false) ? 1 : 0;
+            deleted += await change ? 1 : 0;
     }
 
     /// <summary>Returns the ids of the jobs that were enqueued or replaced after the selection.</summary>
@@ -86,9 +88,7 @@ internal sealed class JobDeletion(QueueClient client, JobSelection selection, Ca
                 .Where(one => one.Entry.ModRevision > selection.Revision || one.Job.Successor is not null)
                 .Select(static one => one.Job),
         ];
-        var records = await Queue
-            .ReadEachAsync(changed.Select(job => Operation.Get(Queue.Keys.Job(job.Id))))
-            .ConfigureAwait(false);
+        var records = await Queue.ReadEachAsync(changed.Select(job => Operation.Get(Queue.Keys.Job(job.Id))));
         return [.. changed.Where(IsLater).Select(static job => job.Id)];
 
         bool IsLater(StoredJob job, int index) =>

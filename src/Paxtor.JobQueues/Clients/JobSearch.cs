@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Store;
 
 namespace Paxtor.JobQueues;
@@ -84,6 +85,7 @@ internal sealed class JobSearch(PaxtorNode node, string queue)
 
     private bool IsNewestFirst(JobStage stage) => !ListsEarliestFirst && stage is JobStage.Failed or JobStage.Completed;
 
+    [OnLoop]
     private async ValueTask<JobPage> ScanAsync(
         QueueStore store,
         JobStage[] stages,
@@ -106,7 +108,7 @@ internal sealed class JobSearch(PaxtorNode node, string queue)
 
                 // One job more than fits the page shows whether there is a next one.
                 int records = key is null ? Math.Min(count + 1 - jobs.Count, JobScan.StepSize) : JobScan.StepSize;
-                foreach ((KeyValue entry, StoredJob job) in await scan.StepAsync(records).ConfigureAwait(false))
+                foreach ((KeyValue entry, StoredJob job) in await scan.StepAsync(records))
                 {
                     if (jobs.Count == count)
                         return new JobPage(jobs, lastFound.ToText());
@@ -121,18 +123,17 @@ internal sealed class JobSearch(PaxtorNode node, string queue)
         return new JobPage(jobs, null) { Steps = steps };
     }
 
+    [OnLoop]
     private static async ValueTask<JobPage> ReadRecurringAsync(QueueStore store, byte[] afterId, int count)
     {
         StoreKey index = store.Keys.Recurring;
         KeyRange range = KeyRange.Between(index.Append(afterId).Append([0]), KeyRange.Prefix(index).End);
         // A job that a node of 8f85121c has created lacks its entry until a worker's IndexRepair has added it.
-        TransactionResult read = await store
-            .ReadAsync(
-                QueueStore.First(range, count + 1),
-                QueueStore.First(KeyRange.Prefix(store.Keys.Index(JobStage.Scheduled)), MaxUnindexed),
-                QueueStore.First(KeyRange.Prefix(store.Keys.Index(JobStage.Running)), MaxUnindexed)
-            )
-            .ConfigureAwait(false);
+        TransactionResult read = await store.ReadAsync(
+            QueueStore.First(range, count + 1),
+            QueueStore.First(KeyRange.Prefix(store.Keys.Index(JobStage.Scheduled)), MaxUnindexed),
+            QueueStore.First(KeyRange.Prefix(store.Keys.Index(JobStage.Running)), MaxUnindexed)
+        );
         KeyValue[] indexed = read.Results[0].Items;
         bool hasMore = indexed.Length > count;
         if (hasMore)
@@ -147,7 +148,7 @@ internal sealed class JobSearch(PaxtorNode node, string queue)
         List<QueuedJob> jobs = [];
         foreach (string[] some in ids.Chunk(JobScan.StepSize))
         {
-            foreach (JobVersion version in await store.ReadJobsAsync(some).ConfigureAwait(false))
+            foreach (JobVersion version in await store.ReadJobsAsync(some))
             {
                 if (version.Job?.Recurrence is null)
                     continue;

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Text;
 using Paxtor.Loop;
 using Paxtor.Node;
@@ -44,7 +45,11 @@ internal sealed class NodeQueues
     }
 
     /// <summary>Runs code that only reads a queue. The node keeps nothing of it.</summary>
-    public Task<T> ReadAsync<T>(string queue, Func<QueueStore, ValueTask<T>> read, CancellationToken cancellationToken)
+    public Task<T> ReadAsync<T>(
+        string queue,
+        [OnLoop] Func<QueueStore, ValueTask<T>> read,
+        CancellationToken cancellationToken
+    )
     {
         CheckName(queue);
         return RunAsync(runtime => read(new QueueStore(queue, runtime.Services, Log)), cancellationToken);
@@ -52,7 +57,7 @@ internal sealed class NodeQueues
 
     public Task<T> ChangeAsync<T>(
         string queue,
-        Func<QueueClient, ValueTask<T>> change,
+        [OnLoop] Func<QueueClient, ValueTask<T>> change,
         CancellationToken cancellationToken
     )
     {
@@ -61,7 +66,10 @@ internal sealed class NodeQueues
     }
 
     /// <summary>Starts the node if needed, runs code on its loop, and translates the store's errors.</summary>
-    public async Task<T> RunAsync<T>(Func<NodeRuntime, ValueTask<T>> action, CancellationToken cancellationToken)
+    public async Task<T> RunAsync<T>(
+        [OnLoop] Func<NodeRuntime, ValueTask<T>> action,
+        CancellationToken cancellationToken
+    )
     {
         await Node.WhenStartedAsync(cancellationToken).ConfigureAwait(false);
         NodeRuntime runtime = Node.Started;

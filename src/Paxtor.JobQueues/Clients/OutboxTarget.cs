@@ -54,9 +54,10 @@ internal sealed class OutboxTarget(JobQueue queue)
     {
         return queue.Queues.ChangeAsync(Name, ReadAsync, cancellationToken);
 
+        [OnLoop]
         async ValueTask<long> ReadAsync(QueueClient client)
         {
-            TransactionResult read = await client.Queue.ReadAsync(Operation.Get(keys.Relayed)).ConfigureAwait(false);
+            TransactionResult read = await client.Queue.ReadAsync(Operation.Get(keys.Relayed));
             return read.Results[0].First?.ModRevision ?? 0;
         }
     }
@@ -119,6 +120,7 @@ internal sealed class OutboxTarget(JobQueue queue)
         }
     }
 
+    [OnLoop]
     private async ValueTask<OutboxResult> SubmitAsync(
         QueueClient client,
         IReadOnlyList<(string Row, NewJob Job)> rows,
@@ -137,7 +139,7 @@ internal sealed class OutboxTarget(JobQueue queue)
         }
 
         if (rows.Count > 0)
-            await done.Task.ConfigureAwait(false);
+            await done.Task;
         bool isStale = firstError is OperationCanceledException;
         return new OutboxResult(enqueued, isStale ? null : firstError);
 
@@ -156,13 +158,14 @@ internal sealed class OutboxTarget(JobQueue queue)
         }
     }
 
+    [OnLoop]
     private async ValueTask<bool> DeleteAsync(ICoordinationStore store, string[] rows)
     {
         IEnumerable<Operation> deletions = rows.Select(row => Operation.Delete(ReceiptOf(row)));
         foreach (Operation[] chunk in deletions.Chunk(store.Limits.MaxOperations - 1))
         {
             Transaction delete = new([], [.. chunk, Operation.Put(keys.Relayed, default)], []);
-            await store.CommitAsync(delete).ConfigureAwait(false);
+            await store.CommitAsync(delete);
         }
 
         return true;

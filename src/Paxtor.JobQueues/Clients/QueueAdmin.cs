@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Node;
 using Paxtor.Store;
 
@@ -84,19 +85,21 @@ internal sealed class QueueAdmin(NodeQueues queues) : IJobQueues
     public Task ResumeAsync(string queue, CancellationToken cancellationToken = default) =>
         queues.ChangeAsync(queue, static client => client.SetPausedAsync(isPaused: false), cancellationToken);
 
+    [OnLoop]
     private static async ValueTask<JobQueueInfo?> ReadInfoAsync(QueueStore queue)
     {
-        QueueSummary summary = await QueueSummary.ReadAsync(queue).ConfigureAwait(false);
+        QueueSummary summary = await QueueSummary.ReadAsync(queue);
         return queue.Head.Revision == 0 ? null : summary.Info;
     }
 
+    [OnLoop]
     private static async ValueTask<(JobVersion[] Jobs, KeyRange? Remainder)> ReadPageAsync(
         QueueStore queue,
         KeyRange range
     )
     {
-        StorePage page = await StorePage.ReadAsync(queue.Store, range, PageSize).ConfigureAwait(false);
-        return (await queue.ReadJobsAsync([.. page.Items.Select(QueueKeys.IdOf)]).ConfigureAwait(false), page.Rest);
+        StorePage page = await StorePage.ReadAsync(queue.Store, range, PageSize);
+        return (await queue.ReadJobsAsync([.. page.Items.Select(QueueKeys.IdOf)]), page.Rest);
     }
 
     /// <summary>Reads the jobs of an index, which may have changed since their entries were read.</summary>

@@ -3,9 +3,10 @@ using Paxtor.Foundation.Loop;
 
 namespace Paxtor.JobQueues;
 
-/// <summary>Makes the changes to one queue that a node's callers request. On the loop.</summary>
+/// <summary>Makes the changes to one queue that a node's callers request.</summary>
 /// <param name="queue">The queue.</param>
 /// <param name="patience">How long a change waits for an unavailable store.</param>
+[OnLoop]
 internal sealed class QueueClient(QueueStore queue, TimeSpan patience)
 {
     private readonly QueueWriter writer = new(queue, queue.Keys.Clients) { Patience = patience };
@@ -65,7 +66,7 @@ internal sealed class QueueClient(QueueStore queue, TimeSpan patience)
         CancellationToken cancellationToken
     )
     {
-        ChangeResult result = await ChangeAsync(id, transition, null, cancellationToken).ConfigureAwait(false);
+        ChangeResult result = await ChangeAsync(id, transition, null, cancellationToken);
         return result.Error is null ? result.IsChanged : throw result.Error;
     }
 
@@ -95,14 +96,14 @@ internal sealed class QueueClient(QueueStore queue, TimeSpan patience)
         QueueKeys keys = queue.Keys;
         while (true)
         {
-            await queue.ReadHeadAsync().ConfigureAwait(false);
+            await queue.ReadHeadAsync();
             Operation[] puts =
             [
                 Operation.Put(keys.Queue, new QueueProto(isPaused, queue.Head.BacklogLimit ?? 0).ToArray()),
                 Operation.Put(keys.Signal, QueueSignal.Inspect.Encode()),
             ];
             Transaction change = new([Compare.ModIs(keys.Queue, queue.Head.Revision)], puts, []);
-            if ((await queue.Store.CommitAsync(change).ConfigureAwait(false)).Succeeded)
+            if ((await queue.Store.CommitAsync(change)).Succeeded)
                 return true;
         }
     }

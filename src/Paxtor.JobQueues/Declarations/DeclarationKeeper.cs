@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 using Paxtor.Node;
 using Paxtor.Sessions;
@@ -8,7 +9,7 @@ using Paxtor.Store;
 
 namespace Paxtor.JobQueues;
 
-/// <summary>Keeps a queue's recurring jobs as the running nodes declare them. On the loop.</summary>
+/// <summary>Keeps a queue's recurring jobs as the running nodes declare them.</summary>
 /// <remarks>
 /// <para>Nothing says which of two deployments is the newer, and after a rollback the older one is right. So each node
 /// publishes its declarations under its session, and a job is changed or removed only once no node declares it as it
@@ -20,6 +21,7 @@ namespace Paxtor.JobQueues;
 /// <param name="client">The queue.</param>
 /// <param name="application">A node removes only the jobs of its own application, since others may be down.</param>
 /// <param name="declared">This node's declarations, by id.</param>
+[OnLoop]
 internal sealed class DeclarationKeeper(
     QueueClient client,
     string application,
@@ -65,7 +67,7 @@ internal sealed class DeclarationKeeper(
             bool isDone = false;
             try
             {
-                isDone = await CheckAsync().ConfigureAwait(false);
+                isDone = await CheckAsync();
             }
 #pragma warning disable CA1031 // It is reported. If it left this method, it would end the node.
             catch (Exception e)
@@ -76,26 +78,26 @@ internal sealed class DeclarationKeeper(
 
             if (isDone)
                 backoff = new RetryBackoff(queue.Loop.Random);
-            await wake.WaitAsync(isDone ? CheckInterval : backoff.Next()).ConfigureAwait(false);
+            await wake.WaitAsync(isDone ? CheckInterval : backoff.Next());
         }
     }
 
     /// <summary>Makes the changes that are due, and returns false if one of them must be repeated.</summary>
     private async ValueTask<bool> CheckAsync()
     {
-        await FollowSessionAsync().ConfigureAwait(false);
+        await FollowSessionAsync();
 
         // Before the declarers: a node publishes before it writes a record, so one that is missing later has left.
         KeyRange range = KeyRange.Prefix(queue.Keys.Declarations);
-        (List<KeyValue> records, long revision) = await queue.Store.ScanAsync(range).ConfigureAwait(false);
+        (List<KeyValue> records, long revision) = await queue.Store.ScanAsync(range);
         startRevision ??= revision;
-        HashSet<long> live = records.Count == 0 ? [] : await ReadPublishedAsync().ConfigureAwait(false);
+        HashSet<long> live = records.Count == 0 ? [] : await ReadPublishedAsync();
         if (isStopped)
             return true;
 
         bool isDone = true;
         foreach (ValueTask<bool> change in StartChanges([.. records.Select(Read)], live))
-            isDone &= await change.ConfigureAwait(false);
+            isDone &= await change;
         return isDone;
     }
 
@@ -148,9 +150,7 @@ internal sealed class DeclarationKeeper(
     {
         byte[] record = new DeclarationProto(application, job.Version).ToArray();
         GuardedWrite put = new(Operation.Put(queue.Keys.Declarations.Append(job.Id), record), revision);
-        ChangeResult result = await client
-            .ChangeAsync(job.Id, job.Apply, put, CancellationToken.None)
-            .ConfigureAwait(false);
+        ChangeResult result = await client.ChangeAsync(job.Id, job.Apply, put, CancellationToken.None);
         if (result.IsChanged)
             QueueLog.DeclarationApplied(queue.Log, job.Id, queue.Keys.Name, job.Schedule);
         if (result.Error is null)
@@ -161,9 +161,12 @@ internal sealed class DeclarationKeeper(
     private async ValueTask<bool> RemoveAsync(Record record)
     {
         GuardedWrite delete = new(Operation.Delete(queue.Keys.Declarations.Append(record.Id)), record.Revision);
-        ChangeResult result = await client
-            .ChangeAsync(record.Id, (job, _) => DeclaredJob.Remove(job, record.Version), delete, CancellationToken.None)
-            .ConfigureAwait(false);
+        ChangeResult result = await client.ChangeAsync(
+            record.Id,
+            (job, _) => DeclaredJob.Remove(job, record.Version),
+            delete,
+            CancellationToken.None
+        );
         if (result.IsChanged)
             QueueLog.DeclarationRemoved(queue.Log, record.Id, queue.Keys.Name);
         return Succeeded(result);
@@ -187,7 +190,7 @@ internal sealed class DeclarationKeeper(
         if (published is not null)
             startRevision = 0;
         if (declared.Count > 0)
-            await PublishAsync(session).ConfigureAwait(false);
+            await PublishAsync(session);
         published = session;
     }
 
@@ -198,13 +201,13 @@ internal sealed class DeclarationKeeper(
         );
         StoreKey own = queue.Keys.Declarers.Append(QueueKeys.Number(session.Lease.Value));
         Operation put = Operation.Put(own, hashes.SelectMany(QueueKeys.Number).ToArray(), session.Lease);
-        await queue.Store.CommitAsync(Transaction.Of(put)).ConfigureAwait(false);
+        await queue.Store.CommitAsync(Transaction.Of(put));
     }
 
     private async ValueTask<HashSet<long>> ReadPublishedAsync()
     {
         KeyRange range = KeyRange.Prefix(queue.Keys.Declarers);
-        (List<KeyValue> declarers, _) = await queue.Store.ScanAsync(range).ConfigureAwait(false);
+        (List<KeyValue> declarers, _) = await queue.Store.ScanAsync(range);
         HashSet<long> hashes = [];
         foreach (KeyValue declarer in declarers)
         {

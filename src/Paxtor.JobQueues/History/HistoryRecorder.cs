@@ -1,13 +1,15 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 
 namespace Paxtor.JobQueues;
 
-/// <summary>Counts a node's attempts, and adds them to the stored <see cref="QueueHistory"/>. On the loop.</summary>
+/// <summary>Counts a node's attempts, and adds them to the stored <see cref="QueueHistory"/>.</summary>
 /// <remarks>
 /// It has commits of its own, so no job waits for it. It never counts an attempt twice, but a crash loses the counts of
 /// the last seconds.
 /// </remarks>
+[OnLoop]
 internal sealed class HistoryRecorder(QueueStore queue)
 {
     /// <summary>The most tries in a round while other nodes write too. The counts then wait for the next.</summary>
@@ -43,7 +45,7 @@ internal sealed class HistoryRecorder(QueueStore queue)
         if (!isRunning)
             return;
         wake.Set();
-        await stopped.WaitAsync(ShutdownWait).ConfigureAwait(false);
+        await stopped.WaitAsync(ShutdownWait);
     }
 
     private async ValueTask RunAsync()
@@ -51,11 +53,11 @@ internal sealed class HistoryRecorder(QueueStore queue)
         bool isLastRound = false;
         while (!isLastRound && (!unwritten.IsEmpty || unconfirmed is not null))
         {
-            await wake.WaitAsync(Interval).ConfigureAwait(false);
+            await wake.WaitAsync(Interval);
             isLastRound = isStopping;
             try
             {
-                await WriteAsync().ConfigureAwait(false);
+                await WriteAsync();
             }
 #pragma warning disable CA1031 // It is reported. If it left this method, it would end the node.
             catch (Exception e)
@@ -76,13 +78,13 @@ internal sealed class HistoryRecorder(QueueStore queue)
         {
             // Only one copy can commit. If this one does not, the first has, or else another node's write has overtaken
             // both. The two cases look alike, so the counts are not added again.
-            await queue.Store.CommitAsync(unconfirmed).ConfigureAwait(false);
+            await queue.Store.CommitAsync(unconfirmed);
             unconfirmed = null;
         }
 
         for (int i = 0; i < MaxTries && !unwritten.IsEmpty; i++)
         {
-            if (await TryAddAsync().ConfigureAwait(false))
+            if (await TryAddAsync())
                 return;
         }
     }
@@ -90,7 +92,7 @@ internal sealed class HistoryRecorder(QueueStore queue)
     /// <summary>Returns false if another node has written meanwhile.</summary>
     private async ValueTask<bool> TryAddAsync()
     {
-        (QueueHistory history, long revision) = await QueueHistory.ReadAsync(queue).ConfigureAwait(false);
+        (QueueHistory history, long revision) = await QueueHistory.ReadAsync(queue);
         QueueHistory added = unwritten;
         unwritten = new QueueHistory();
         history.Add(added, queue.Now);
@@ -99,7 +101,7 @@ internal sealed class HistoryRecorder(QueueStore queue)
         bool mayBeStored = false;
         try
         {
-            mayBeStored = (await queue.Store.CommitAsync(write).ConfigureAwait(false)).Succeeded;
+            mayBeStored = (await queue.Store.CommitAsync(write)).Succeeded;
         }
         catch (OutcomeUnknownException)
         {

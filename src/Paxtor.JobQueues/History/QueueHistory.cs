@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Wire;
 
 namespace Paxtor.JobQueues;
@@ -24,14 +25,15 @@ internal sealed class QueueHistory
         return await Task.WhenAll(queues.Select(name => all.ReadAsync(name, ReadOneAsync, cancellationToken)))
             .ConfigureAwait(false);
 
-        static async ValueTask<QueueHistory> ReadOneAsync(QueueStore queue) =>
-            (await ReadAsync(queue).ConfigureAwait(false)).History;
+        [OnLoop]
+        static async ValueTask<QueueHistory> ReadOneAsync(QueueStore queue) => (await ReadAsync(queue)).History;
     }
 
     /// <summary>Reads the stored history and its mod revision. One that is unreadable starts anew.</summary>
+    [OnLoop]
     public static async ValueTask<(QueueHistory History, long Revision)> ReadAsync(QueueStore queue)
     {
-        TransactionResult read = await queue.ReadAsync(Operation.Get(queue.Keys.History)).ConfigureAwait(false);
+        TransactionResult read = await queue.ReadAsync(Operation.Get(queue.Keys.History));
         KeyValue? stored = read.Results[0].First;
         if (stored is null)
             return (new QueueHistory(), 0);

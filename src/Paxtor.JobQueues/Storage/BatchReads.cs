@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 
 namespace Paxtor.JobQueues;
 
@@ -10,6 +11,7 @@ namespace Paxtor.JobQueues;
 internal sealed record KeyState(KeyValue? Admitted, KeyValue[] Blocked, bool HasAllBlocked, long Revision);
 
 /// <summary>What one try at a commit has read. If its batch is too large, the smaller one reuses the reads.</summary>
+[OnLoop]
 internal sealed class BatchReads(QueueStore queue)
 {
     /// <summary>How often the batch has been computed before, in vain.</summary>
@@ -25,7 +27,7 @@ internal sealed class BatchReads(QueueStore queue)
     public async ValueTask LoadJobsAsync(IEnumerable<string> ids)
     {
         string[] missing = [.. ids.Where(id => !Jobs.ContainsKey(id))];
-        JobVersion[] versions = await queue.ReadJobsAsync(missing).ConfigureAwait(false);
+        JobVersion[] versions = await queue.ReadJobsAsync(missing);
         for (int i = 0; i < missing.Length; i++)
             Jobs[missing[i]] = versions[i];
     }
@@ -40,7 +42,7 @@ internal sealed class BatchReads(QueueStore queue)
             gets.Add(QueueStore.First(KeyRange.Prefix(queue.Keys.BlockedOf(key)), entries));
         }
 
-        var found = await queue.ReadEachAsync(gets).ConfigureAwait(false);
+        var found = await queue.ReadEachAsync(gets);
         for (int i = 0; i < missing.Length; i++)
         {
             KeyValue? admitted = found[2 * i].Items.FirstOrDefault();
@@ -52,7 +54,7 @@ internal sealed class BatchReads(QueueStore queue)
     public async ValueTask LoadRevisionsAsync(IEnumerable<StoreKey> keys)
     {
         StoreKey[] missing = [.. keys.Where(key => !Revisions.ContainsKey(key))];
-        var found = await queue.ReadEachAsync(missing.Select(static key => Operation.Get(key))).ConfigureAwait(false);
+        var found = await queue.ReadEachAsync(missing.Select(static key => Operation.Get(key)));
         for (int i = 0; i < missing.Length; i++)
             Revisions[missing[i]] = found[i].Items.FirstOrDefault()?.ModRevision ?? 0;
     }

@@ -1,14 +1,16 @@
 using System.Buffers.Binary;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 
 namespace Paxtor.JobQueues;
 
-/// <summary>Reads the entries of an index whose keys begin with a number, forwards or backwards. On the loop.</summary>
+/// <summary>Reads the entries of an index whose keys begin with a number, forwards or backwards.</summary>
 /// <remarks>
 /// For a read in descending order, each engine sorts the whole range. So this class reads only forwards. To go
 /// backwards, it sets each full page aside, splits the rest of the range at a number, and reads the upper part first.
 /// No entry is read twice, and the number of reads before the last entry is logarithmic in the numbers' range.
 /// </remarks>
+[OnLoop]
 internal sealed class IndexReader
 {
     private const int PageSize = 500;
@@ -56,7 +58,7 @@ internal sealed class IndexReader
         while (parts.TryPop(out Part? part))
         {
             if (part is Unread unread)
-                await ExpandAsync(unread).ConfigureAwait(false);
+                await ExpandAsync(unread);
             else if (part is Page { Entries.Length: > 0 } page)
                 return page.Entries;
         }
@@ -67,7 +69,7 @@ internal sealed class IndexReader
     /// <summary>Replaces a range with its first page and the rest.</summary>
     private async ValueTask ExpandAsync(Unread unread)
     {
-        TransactionResult read = await queue.ReadAsync(QueueStore.First(unread.Range, PageSize)).ConfigureAwait(false);
+        TransactionResult read = await queue.ReadAsync(QueueStore.First(unread.Range, PageSize));
         KeyValue[] entries = read.Results[0].Items;
         Unread? rest =
             entries.Length < PageSize

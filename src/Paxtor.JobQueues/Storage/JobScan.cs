@@ -1,9 +1,11 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 
 namespace Paxtor.JobQueues;
 
-/// <summary>Goes through the jobs of one stage, or those of them that have a key, in steps. On the loop.</summary>
+/// <summary>Goes through the jobs of one stage, or those of them that have a key, in steps.</summary>
 /// <remarks>Only blocked jobs are indexed by key, since another index would slow every job.</remarks>
+[OnLoop]
 internal sealed class JobScan
 {
     /// <summary>The most records that a step reads.</summary>
@@ -41,7 +43,7 @@ internal sealed class JobScan
     public async ValueTask<List<(KeyValue Entry, StoredJob Job)>> StepAsync(int maxRecords = StepSize)
     {
         if (entries.Count == 0)
-            entries = new Queue<KeyValue>(await index.ReadAsync().ConfigureAwait(false));
+            entries = new Queue<KeyValue>(await index.ReadAsync());
         IsDone = entries.Count == 0;
 
         List<KeyValue> candidates = [];
@@ -55,7 +57,7 @@ internal sealed class JobScan
 
         if (last is not null)
             Position = PositionOf(last);
-        JobVersion[] versions = await queue.ReadJobsAsync([.. candidates.Select(QueueKeys.IdOf)]).ConfigureAwait(false);
+        JobVersion[] versions = await queue.ReadJobsAsync([.. candidates.Select(QueueKeys.IdOf)]);
         List<(KeyValue, StoredJob)> found = [];
         foreach ((KeyValue entry, JobVersion version) in candidates.Zip(versions))
         {

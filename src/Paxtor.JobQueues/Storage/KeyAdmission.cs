@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 
 namespace Paxtor.JobQueues;
 
@@ -11,6 +12,7 @@ namespace Paxtor.JobQueues;
 /// first job corrects it. To bound a commit, each changed job admits at most one more, whose claim admits the next.
 /// </para>
 /// </remarks>
+[OnLoop]
 internal sealed class KeyAdmission(QueueStore queue, BatchReads reads, QueueEdit edit, string key)
 {
     /// <summary>Bounds the size of a read; see <see cref="JobsToSkip"/>.</summary>
@@ -48,12 +50,12 @@ internal sealed class KeyAdmission(QueueStore queue, BatchReads reads, QueueEdit
         if (all.Length == 0)
             return;
 
-        await reads.LoadKeysAsync(all.Select(static one => (one.Key, one.BlockedToRead))).ConfigureAwait(false);
+        await reads.LoadKeysAsync(all.Select(static one => (one.Key, one.BlockedToRead)));
         foreach (KeyAdmission one in all)
             one.Choose();
 
         IEnumerable<string> chosenIds = all.SelectMany(static one => one.chosen).Select(QueueKeys.IdOf);
-        await reads.LoadJobsAsync(chosenIds).ConfigureAwait(false);
+        await reads.LoadJobsAsync(chosenIds);
         foreach (KeyAdmission one in all)
         {
             one.AdmitChosen();

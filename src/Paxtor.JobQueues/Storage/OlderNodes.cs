@@ -1,14 +1,16 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 using Paxtor.Node;
 
 namespace Paxtor.JobQueues;
 
-/// <summary>Warns when a node of 8f85121c makes jobs run without their request context. On the loop.</summary>
+/// <summary>Warns when a node of 8f85121c makes jobs run without their request context.</summary>
 /// <remarks>
 /// Such a node neither stores the context of its enqueues nor gives its handlers one, and cannot say so itself. Its
 /// workers are not kept from these jobs, since programs of that release may set a context only for their actors.
 /// </remarks>
+[OnLoop]
 internal sealed class OlderNodes(QueueStore queue)
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(15);
@@ -51,7 +53,7 @@ internal sealed class OlderNodes(QueueStore queue)
         {
             try
             {
-                await CheckAsync().ConfigureAwait(false);
+                await CheckAsync();
             }
 #pragma warning disable CA1031 // It is reported. If it left this method, it would end the node.
             catch (Exception e)
@@ -60,15 +62,13 @@ internal sealed class OlderNodes(QueueStore queue)
                 queue.Report(e);
             }
 
-            await pause.WaitAsync(CheckInterval).ConfigureAwait(false);
+            await pause.WaitAsync(CheckInterval);
         }
     }
 
     private async ValueTask CheckAsync()
     {
-        (List<KeyValue> workers, _) = await queue
-            .Store.ScanAsync(KeyRange.Prefix(queue.Keys.Workers))
-            .ConfigureAwait(false);
+        (List<KeyValue> workers, _) = await queue.Store.ScanAsync(KeyRange.Prefix(queue.Keys.Workers));
         LeaseId[] older = [.. workers.Where(QueueKeys.IsOlderWriter).Select(static worker => worker.Lease)];
         foreach (LeaseId session in older.Except(reported))
         {

@@ -1,9 +1,11 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Sessions;
 
 namespace Paxtor.JobQueues;
 
 /// <summary>Turns some changes into one transaction, and its outcome into their results.</summary>
+[OnLoop]
 internal sealed class QueueBatch(QueueStore queue, Session session, BatchReads reads, JobChange[] changes)
 {
     private readonly QueueEdit edit = new(queue.Keys, reads);
@@ -25,7 +27,7 @@ internal sealed class QueueBatch(QueueStore queue, Session session, BatchReads r
     /// <param name="order">The first of a new <see cref="StoredJob.Order"/> for each change.</param>
     public async ValueTask PrepareAsync(long order)
     {
-        await LoadAsync().ConfigureAwait(false);
+        await LoadAsync();
         QueueHead head = queue.Head;
         long headRevision = head.Revision;
         long? storedLimit = head.BacklogLimit;
@@ -36,7 +38,7 @@ internal sealed class QueueBatch(QueueStore queue, Session session, BatchReads r
             results[i] = Apply(changes[i], moment with { Order = order + i, IsFull = isFull });
         }
 
-        await KeyAdmission.RunAsync(queue, reads, edit, session.TokenBase).ConfigureAwait(false);
+        await KeyAdmission.RunAsync(queue, reads, edit, session.TokenBase);
         for (int i = 0; i < changes.Length; i++)
         {
             JobChange change = changes[i];
@@ -122,19 +124,19 @@ internal sealed class QueueBatch(QueueStore queue, Session session, BatchReads r
     {
         // A change that does nothing adds no condition, so it must not be judged by another change's expectation.
         IEnumerable<string> unknown = changes.Where(static c => c.Expected is null).Select(static c => c.Id);
-        await reads.LoadJobsAsync(unknown).ConfigureAwait(false);
+        await reads.LoadJobsAsync(unknown);
         foreach (JobChange change in changes)
             reads.Jobs.TryAdd(change.Id, change.Expected.GetValueOrDefault());
 
         StoreKey[] rows = [.. changes.Where(static c => c.Origin is not null).Select(static c => c.Origin!.Receipt)];
         if (rows.Length > 0)
-            await reads.LoadRevisionsAsync([queue.Keys.Relayed, .. rows]).ConfigureAwait(false);
+            await reads.LoadRevisionsAsync([queue.Keys.Relayed, .. rows]);
         StoreKey[] guarded =
         [
             .. changes.Where(static c => c.Companion is not null).Select(static c => c.Companion!.Key),
         ];
         if (guarded.Length > 0)
-            await reads.LoadRevisionsAsync(guarded).ConfigureAwait(false);
+            await reads.LoadRevisionsAsync(guarded);
     }
 
     private ChangeResult Apply(JobChange change, Moment moment)

@@ -8,7 +8,8 @@ using Paxtor.Store;
 
 namespace Paxtor.JobQueues;
 
-/// <summary>One node's access to the keys of one queue, and what it has last read of the queue. On the loop.</summary>
+/// <summary>One node's access to the keys of one queue, and what it has last read of the queue.</summary>
+[OnLoop]
 internal sealed class QueueStore(string name, NodeServices node, ILogger log)
 {
     /// <summary>So many records of the largest size fit a response, even if each has a successor.</summary>
@@ -67,7 +68,7 @@ internal sealed class QueueStore(string name, NodeServices node, ILogger log)
         List<(KeyValue[], long)> found = [];
         foreach (ValueTask<TransactionResult> read in reads)
         {
-            TransactionResult result = await read.ConfigureAwait(false);
+            TransactionResult result = await read;
             found.AddRange(result.Results.Select(get => (get.Items, result.Revision)));
         }
 
@@ -77,11 +78,11 @@ internal sealed class QueueStore(string name, NodeServices node, ILogger log)
     /// <summary>Returns a version for each id, in order.</summary>
     public async ValueTask<JobVersion[]> ReadJobsAsync(IReadOnlyList<string> ids)
     {
-        var records = await ReadEachAsync(ids.Select(id => Operation.Get(Keys.Job(id)))).ConfigureAwait(false);
+        var records = await ReadEachAsync(ids.Select(id => Operation.Get(Keys.Job(id))));
         return [.. ids.Zip(records, (id, record) => Decode(id, record.Items.FirstOrDefault()))];
     }
 
-    public async ValueTask ReadHeadAsync() => Head.Update(await ReadAsync(Head.Reads).ConfigureAwait(false));
+    public async ValueTask ReadHeadAsync() => Head.Update(await ReadAsync(Head.Reads));
 
     public void OnLimitReplaced() =>
         keepLimitUntil = Loop.Time.GetTimestamp() + Loop.Time.ToTimestamp(TimeSpan.FromSeconds(15));

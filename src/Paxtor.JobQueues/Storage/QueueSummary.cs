@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 
 namespace Paxtor.JobQueues;
 
@@ -22,10 +23,12 @@ internal sealed record QueueSummary(
     public long? FirstBlocked { get; init; }
 
     /// <summary>Also updates the queue's <see cref="QueueStore.Head"/>.</summary>
+    [OnLoop]
     public static ValueTask<QueueSummary> ReadAsync(QueueStore queue) => ReadAsync(queue, floors: default);
 
     /// <inheritdoc cref="ReadAsync(QueueStore)"/>
     /// <remarks>Reads the indexes from their floors on, and whole if that misses all jobs of a stage.</remarks>
+    [OnLoop]
     public static async ValueTask<QueueSummary> ReadAsync(QueueStore queue, IndexFloors floors)
     {
         QueueKeys keys = queue.Keys;
@@ -38,7 +41,7 @@ internal sealed record QueueSummary(
             Operation.Get(KeyRange.Prefix(keys.Failing), countOnly: true),
             .. queue.Head.Reads,
         ];
-        TransactionResult read = await queue.ReadAsync(reads).ConfigureAwait(false);
+        TransactionResult read = await queue.ReadAsync(reads);
         queue.Head.Update(read);
 
         long[] workers = [.. read.Results[0].Items.Select(static worker => worker.Lease.Value)];
@@ -53,7 +56,7 @@ internal sealed record QueueSummary(
             || (scheduled is null && counts.Scheduled > 0)
             || (blocked is null && counts.Blocked > 0);
         if (missesStage && floors != default)
-            return await ReadAsync(queue).ConfigureAwait(false);
+            return await ReadAsync(queue);
 
         JobQueueInfo info = new()
         {

@@ -1,11 +1,12 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 using Paxtor.Sessions;
 using Paxtor.Store;
 
 namespace Paxtor.JobQueues;
 
-/// <summary>Commits changes to jobs in order, each at most once, and as many at a time as fit. On the loop.</summary>
+/// <summary>Commits changes to jobs in order, each at most once, and as many at a time as fit.</summary>
 /// <remarks>
 /// <para>It is optimistic: if another writer has changed what a batch has read, the batch is computed again.</para>
 /// <para>Each commit stores its number in a key of this writer. After an unknown outcome, the session's fence stops
@@ -14,6 +15,7 @@ namespace Paxtor.JobQueues;
 /// </remarks>
 /// <param name="queue">The queue.</param>
 /// <param name="keyPrefix">The prefix of the key of its <see cref="CommitStamp"/>.</param>
+[OnLoop]
 internal sealed class QueueWriter(QueueStore queue, StoreKey keyPrefix)
 {
     /// <summary>The most operations that a transaction has apart from those of its changes.</summary>
@@ -78,14 +80,14 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey keyPrefix)
         RetryBackoff backoff = new(queue.Loop.Random);
         while (pending.Count > 0)
         {
-            await WaitForBatchAsync().ConfigureAwait(false);
+            await WaitForBatchAsync();
             JobChange[] changes = NextChanges();
             try
             {
                 if (changes.Length == 0)
                     Fail(1, new OperationCanceledException(pending.Peek().Cancellation));
                 else
-                    await TryCommitAsync(changes).ConfigureAwait(false);
+                    await TryCommitAsync(changes);
                 backoff = new RetryBackoff(queue.Loop.Random);
             }
             catch (InvalidStoreRequestException e) when (changes.Length > 1 && e is not PermissionDeniedException)
@@ -110,7 +112,7 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey keyPrefix)
             {
                 queue.Report(e);
                 FailOverdue(e);
-                await pause.WaitAsync(backoff.Next()).ConfigureAwait(false);
+                await pause.WaitAsync(backoff.Next());
             }
         }
 
@@ -121,7 +123,7 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey keyPrefix)
     {
         isWaitingForBatch = pending.Count < expectedBatchSize;
         if (isWaitingForBatch)
-            await batchFilled.WaitAsync(MaxBatchWait).ConfigureAwait(false);
+            await batchFilled.WaitAsync(MaxBatchWait);
         isWaitingForBatch = false;
         expectedBatchSize = 0;
     }
@@ -141,10 +143,10 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey keyPrefix)
         Session session = changes[0].Session
             ?? sessions.Valid
             ?? throw (sessions.Denial as StoreException ?? new NoQuorumException("The node has no session."));
-        (QueueBatch batch, Transaction transaction) = await BuildAsync(session, changes).ConfigureAwait(false);
+        (QueueBatch batch, Transaction transaction) = await BuildAsync(session, changes);
         if (batch.Refuses && retries == 0)
         {
-            await queue.ReadHeadAsync().ConfigureAwait(false); // The queue may have drained since this node looked.
+            await queue.ReadHeadAsync(); // The queue may have drained since this node looked.
             PrepareRetry(batch);
             return;
         }
@@ -157,7 +159,7 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey keyPrefix)
 
         // A read that this writer's last commit has overtaken can have left an older counter in the head.
         long seenUpTo = Math.Max(queue.Head.GetCounter(counter).Revision, lastRevision);
-        FencedResult sent = await session.Fence.CommitAsync(queue.Store, transaction).ConfigureAwait(false);
+        FencedResult sent = await session.Fence.CommitAsync(queue.Store, transaction);
         switch (sent.Outcome)
         {
             case FencedOutcome.Committed:
@@ -170,7 +172,7 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey keyPrefix)
                 PrepareRetry(batch);
                 break;
             case FencedOutcome.Settled or FencedOutcome.SessionOver:
-                await FindOutcomeAsync(session, batch).ConfigureAwait(false);
+                await FindOutcomeAsync(session, batch);
                 break;
             case FencedOutcome.NoQuorum:
                 throw new NoQuorumException("There is no quorum.");
@@ -185,7 +187,7 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey keyPrefix)
         while (true)
         {
             QueueBatch batch = new(queue, session, reads, changes);
-            await batch.PrepareAsync(order).ConfigureAwait(false);
+            await batch.PrepareAsync(order);
             order += changes.Length;
             Transaction transaction = batch.ToTransaction(queue.Head.GetCounter(counter), stamp.Write(session, order));
             int size = Math.Max(transaction.Compares.Length, transaction.Then.Length);
@@ -199,9 +201,7 @@ internal sealed class QueueWriter(QueueStore queue, StoreKey keyPrefix)
     {
         Operation put = stamp.Write(session, order)[0];
         Transaction read = Transaction.Of(Operation.Get(put.Range), Operation.Get(session.Key));
-        TransactionResult? found = await StoreRetry
-            .CommitAsync(queue.Store, read, session, static s => s.IsValid)
-            .ConfigureAwait(false);
+        TransactionResult? found = await StoreRetry.CommitAsync(queue.Store, read, session, static s => s.IsValid);
         KeyValue? stored = found?.Results[0].First;
         if (stored is not null && stored.Value.Span.SequenceEqual(put.Value.Span))
         {

@@ -1,13 +1,15 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Store;
 
 namespace Paxtor.JobQueues;
 
-/// <summary>Repairs the indexes of recurring and of failing jobs, a page at a time. On the loop.</summary>
+/// <summary>Repairs the indexes of recurring and of failing jobs, a page at a time.</summary>
 /// <remarks>
 /// A node of 8f85121c neither adds nor removes their entries. So a node makes one round through all of the queue's jobs
 /// when it first has this task, and another when the last such worker has left.
 /// </remarks>
+[OnLoop]
 internal sealed class IndexRepair(QueueStore queue)
 {
     private const int EntriesPerPage = 100;
@@ -35,7 +37,7 @@ internal sealed class IndexRepair(QueueStore queue)
     {
         try
         {
-            await RepairPagesAsync(hasFailingEntries).ConfigureAwait(false);
+            await RepairPagesAsync(hasFailingEntries);
         }
         catch (StoreException e)
         {
@@ -46,7 +48,7 @@ internal sealed class IndexRepair(QueueStore queue)
     private async ValueTask RepairPagesAsync(bool hasFailingEntries)
     {
         if (hasFailingEntries)
-            failing = await RemoveStaleAsync(failing ?? KeyRange.Prefix(queue.Keys.Failing)).ConfigureAwait(false);
+            failing = await RemoveStaleAsync(failing ?? KeyRange.Prefix(queue.Keys.Failing));
 
         if (needsRound && (recurring ?? recordsFromLetters ?? recordsBeforeLetters) is null)
         {
@@ -59,18 +61,18 @@ internal sealed class IndexRepair(QueueStore queue)
         }
 
         if (recurring is not null)
-            recurring = await RemoveStaleAsync(recurring.Value).ConfigureAwait(false);
+            recurring = await RemoveStaleAsync(recurring.Value);
         if (recordsFromLetters is not null)
-            recordsFromLetters = await AddMissingAsync(recordsFromLetters.Value).ConfigureAwait(false);
+            recordsFromLetters = await AddMissingAsync(recordsFromLetters.Value);
         if (recordsBeforeLetters is not null)
-            recordsBeforeLetters = await AddMissingAsync(recordsBeforeLetters.Value).ConfigureAwait(false);
+            recordsBeforeLetters = await AddMissingAsync(recordsBeforeLetters.Value);
     }
 
     /// <summary>Checks the first page of an index, and returns the rest.</summary>
     private async ValueTask<KeyRange?> RemoveStaleAsync(KeyRange entries)
     {
-        StorePage page = await StorePage.ReadAsync(queue.Store, entries, EntriesPerPage).ConfigureAwait(false);
-        JobVersion[] jobs = await queue.ReadJobsAsync([.. page.Items.Select(QueueKeys.IdOf)]).ConfigureAwait(false);
+        StorePage page = await StorePage.ReadAsync(queue.Store, entries, EntriesPerPage);
+        JobVersion[] jobs = await queue.ReadJobsAsync([.. page.Items.Select(QueueKeys.IdOf)]);
         List<Repair> repairs = [];
         foreach ((KeyValue entry, JobVersion version) in page.Items.Zip(jobs))
         {
@@ -78,14 +80,14 @@ internal sealed class IndexRepair(QueueStore queue)
                 repairs.Add(new Repair(QueueKeys.IdOf(entry), version.Revision, Operation.Delete(entry.Key)));
         }
 
-        await CommitAsync(repairs).ConfigureAwait(false);
+        await CommitAsync(repairs);
         return page.Rest;
     }
 
     /// <summary>Checks the first page of the jobs' records, and returns the rest.</summary>
     private async ValueTask<KeyRange?> AddMissingAsync(KeyRange jobs)
     {
-        StorePage page = await StorePage.ReadAsync(queue.Store, jobs, recordsPerPage).ConfigureAwait(false);
+        StorePage page = await StorePage.ReadAsync(queue.Store, jobs, recordsPerPage);
         recordsPerPage = page.Limit;
         List<Repair> needed = [];
         foreach (KeyValue record in page.Items)
@@ -97,10 +99,8 @@ internal sealed class IndexRepair(QueueStore queue)
                 needed.Add(new Repair(job.Id, record.ModRevision, Operation.Put(entry, QueueKeys.EntryValueOf(job))));
         }
 
-        var stored = await queue
-            .ReadEachAsync(needed.Select(static repair => Operation.Get(repair.Change.Range)))
-            .ConfigureAwait(false);
-        await CommitAsync(needed.Where((_, i) => stored[i].Items.Length == 0)).ConfigureAwait(false);
+        var stored = await queue.ReadEachAsync(needed.Select(static repair => Operation.Get(repair.Change.Range)));
+        await CommitAsync(needed.Where((_, i) => stored[i].Items.Length == 0));
         return page.Rest;
     }
 
@@ -110,7 +110,7 @@ internal sealed class IndexRepair(QueueStore queue)
         {
             List<ValueTask<TransactionResult>> commits = [.. some.Select(Commit)];
             foreach (ValueTask<TransactionResult> commit in commits)
-                await commit.ConfigureAwait(false);
+                await commit;
         }
 
         ValueTask<TransactionResult> Commit(Repair repair)

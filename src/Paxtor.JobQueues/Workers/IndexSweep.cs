@@ -4,11 +4,12 @@ using Paxtor.Sessions;
 
 namespace Paxtor.JobQueues;
 
-/// <summary>Applies a transition to the jobs of one stage whose time has come, a page at a time. On the loop.</summary>
+/// <summary>Applies a transition to the jobs of one stage whose time has come, a page at a time.</summary>
 /// <param name="queue">The queue.</param>
 /// <param name="writer">The writer of the node's workers.</param>
 /// <param name="stage">The stage.</param>
 /// <param name="transition">Checks the job again, since it may have changed after its entry was read.</param>
+[OnLoop]
 internal sealed class IndexSweep(
     QueueStore queue,
     QueueWriter writer,
@@ -26,7 +27,7 @@ internal sealed class IndexSweep(
         StoreKey later = keys.Index(stage, until + 1);
         Operation readDue = QueueStore.First(KeyRange.Between(keys.Index(stage, from), later), PageSize + 1);
         Operation readNext = QueueStore.First(KeyRange.Between(later, KeyRange.Prefix(keys.Index(stage)).End), 1);
-        TransactionResult read = await queue.ReadAsync(readDue, readNext).ConfigureAwait(false);
+        TransactionResult read = await queue.ReadAsync(readDue, readNext);
         KeyValue[] due = read.Results[0].Items;
 
         int changed = 0;
@@ -50,7 +51,7 @@ internal sealed class IndexSweep(
 
         // The writer answers in order.
         if (last is not null)
-            await last.Task.ConfigureAwait(false);
+            await last.Task;
         KeyValue? next = due.Length > PageSize ? due[^1] : read.Results[1].First;
         return (next is null ? null : keys.NumberOf(next, stage), changed);
     }

@@ -1,11 +1,13 @@
+using Paxtor.Foundation.Loop;
 using Paxtor.Sessions;
 
 namespace Paxtor.JobQueues;
 
-/// <summary>Deletes the completed and the failed jobs that have been kept for long enough. On the loop.</summary>
+/// <summary>Deletes the completed and the failed jobs that have been kept for long enough.</summary>
 /// <param name="queue">The queue.</param>
 /// <param name="writer">The writer of the node's workers.</param>
 /// <param name="keepFailed">See <see cref="JobQueueOptions.KeepFailed"/>.</param>
+[OnLoop]
 internal sealed class JobExpiry(QueueStore queue, QueueWriter writer, TimeSpan? keepFailed)
 {
     private readonly IndexSweep completed = new(queue, writer, JobStage.Completed, JobTransitions.Elapse);
@@ -34,14 +36,14 @@ internal sealed class JobExpiry(QueueStore queue, QueueWriter writer, TimeSpan? 
         if (completedFrom is not null)
         {
             long until = queue.Now;
-            (long? next, _) = await completed.RunPageAsync(session, completedFrom.Value, until).ConfigureAwait(false);
+            (long? next, _) = await completed.RunPageAsync(session, completedFrom.Value, until);
             completedFrom = ContinueFrom(next, until);
         }
 
         if (failedFrom is not null)
         {
             long until = Math.Max(0, queue.Now - (long)keepFailed!.Value.TotalMilliseconds);
-            (long? next, int count) = await failed.RunPageAsync(session, failedFrom.Value, until).ConfigureAwait(false);
+            (long? next, int count) = await failed.RunPageAsync(session, failedFrom.Value, until);
             failedFrom = ContinueFrom(next, until);
             if (count > 0)
                 QueueLog.FailedJobsExpired(queue.Log, count, queue.Keys.Name, keepFailed.Value);

@@ -1,7 +1,10 @@
+using Paxtor.Foundation.Loop;
+
 namespace Paxtor.JobQueues;
 
-/// <summary>Shares <see cref="PaxtorOptions.MaxQueueWorkers"/> among a node's queues. On the loop.</summary>
+/// <summary>Shares <see cref="PaxtorOptions.MaxQueueWorkers"/> among a node's queues.</summary>
 /// <remarks>A free worker is offered to the queues in the order of their running jobs, the fewest first.</remarks>
+[OnLoop]
 internal sealed class NodeWorkerLimit(int limit)
 {
     /// <summary>In the order of their last turns, which decides between queues that are equally busy.</summary>

@@ -1,8 +1,10 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 
 namespace Paxtor.JobQueues;
 
-/// <summary>Finds the running jobs whose sessions have ended. On the loop.</summary>
+/// <summary>Finds the running jobs whose sessions have ended.</summary>
+[OnLoop]
 internal static class OrphanSearch
 {
     private const int PageSize = 250;
@@ -21,7 +23,7 @@ internal static class OrphanSearch
         while (ranges.Count > 0)
         {
             IEnumerable<Operation> gets = ranges.Select(static range => QueueStore.First(range, PageSize));
-            var pages = await queue.ReadEachAsync(gets).ConfigureAwait(false);
+            var pages = await queue.ReadEachAsync(gets);
             List<KeyRange> rests = [];
             foreach ((KeyRange range, (KeyValue[] page, _)) in ranges.Zip(pages))
             {

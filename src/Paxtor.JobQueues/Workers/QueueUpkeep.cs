@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Wire;
 using Paxtor.Loop;
@@ -10,8 +11,9 @@ namespace Paxtor.JobQueues;
 
 /// <summary>
 /// Follows a queue for a node's workers, and makes the changes that nobody requests: restarts the jobs of ended
-/// sessions, and advances those whose time has come. Each node with workers does so, and the first wins. On the loop.
+/// sessions, and advances those whose time has come. Each node with workers does so, and the first wins.
 /// </summary>
+[OnLoop]
 internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSpan? keepFailed) : IWatchObserver
 {
     /// <summary>Signals and the member list say when to act. This updates gauges, and covers clock steps.</summary>
@@ -124,7 +126,7 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
             TimeSpan delay;
             try
             {
-                delay = await StepAsync().ConfigureAwait(false);
+                delay = await StepAsync();
                 backoff = new RetryBackoff(queue.Loop.Random);
             }
 #pragma warning disable CA1031 // It is reported. If it left this method, it would end the node.
@@ -137,7 +139,7 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
             }
 
             if (delay > TimeSpan.Zero)
-                await wake.WaitAsync(delay).ConfigureAwait(false);
+                await wake.WaitAsync(delay);
         }
 
         watch?.Dispose();
@@ -151,18 +153,18 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
         if (inspectAt <= Time.GetTimestamp())
         {
             inspectAt = Time.GetTimestamp() + Time.ToTimestamp(InspectionInterval);
-            await InspectAsync(session).ConfigureAwait(false);
+            await InspectAsync(session);
         }
 
         if (scheduledFrom <= queue.Now)
         {
             long from = scheduledFrom.Value;
             scheduledFrom = null;
-            (long? next, _) = await scheduled.RunPageAsync(session, from, queue.Now).ConfigureAwait(false);
+            (long? next, _) = await scheduled.RunPageAsync(session, from, queue.Now);
             NoticeScheduled(next);
         }
 
-        await expiry.StepAsync(session).ConfigureAwait(false);
+        await expiry.StepAsync(session);
 
         double milliseconds = Math.Min(
             Time.Until(inspectAt).TotalMilliseconds,
@@ -175,7 +177,7 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
     {
         FollowReplacedSessions();
 
-        QueueSummary summary = await ReadSummaryAsync(session).ConfigureAwait(false);
+        QueueSummary summary = await ReadSummaryAsync(session);
         watch ??= queue.Store.Watch(new WatchRequest(KeyRange.Single(queue.Keys.Signal), summary.Revision + 1), this);
         QueueTelemetry.Publish(queue, [summary.Info]);
         indexRepair.Notice(summary.HasOlderWorkers);
@@ -183,7 +185,7 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
         int rank = Array.IndexOf(summary.Workers, session.Lease.Value);
         if (rank < 0)
         {
-            await RegisterAsync(session).ConfigureAwait(false);
+            await RegisterAsync(session);
             InspectSoon();
             return;
         }
@@ -193,14 +195,14 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
         workers.Scanner.Assignment = new JobAssignment(rank, summary.Workers.Length);
         workers.Scanner.Notice(summary.FirstReady);
         workers.Dispatch();
-        RestartOrphans(session, await OrphanSearch.RunAsync(queue, summary).ConfigureAwait(false));
-        await CancelStoppedAsync().ConfigureAwait(false);
+        RestartOrphans(session, await OrphanSearch.RunAsync(queue, summary));
+        await CancelStoppedAsync();
 
         // Cleaning up is not urgent, so the first node does it alone.
         if (rank != 0)
             return;
         expiry.Begin();
-        await indexRepair.StepAsync(hasFailingEntries: summary.Info.Failing > 0).ConfigureAwait(false);
+        await indexRepair.StepAsync(hasFailingEntries: summary.Info.Failing > 0);
     }
 
     private async ValueTask<QueueSummary> ReadSummaryAsync(Session session)
@@ -210,7 +212,7 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
         floors = IndexFloors.OfNewEntries(queue.Now);
         try
         {
-            QueueSummary summary = await QueueSummary.ReadAsync(queue, from).ConfigureAwait(false);
+            QueueSummary summary = await QueueSummary.ReadAsync(queue, from);
             floors = floors.Lower(summary.FirstReady, summary.FirstScheduled, summary.FirstBlocked);
             return summary;
         }
@@ -246,7 +248,7 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
             puts.Add(Operation.Put(keys.Queue, default));
         // A late copy must overwrite neither the number of the writer's last commit nor a pause.
         Compare[] conditions = [Compare.CreateIs(own, 0), Compare.ModIs(keys.Queue, queue.Head.Revision)];
-        await queue.Store.CommitAsync(new Transaction(conditions, [.. puts], [])).ConfigureAwait(false);
+        await queue.Store.CommitAsync(new Transaction(conditions, [.. puts], []));
     }
 
     private void RestartOrphans(Session session, KeyValue[] orphans)
@@ -267,7 +269,7 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
     private async ValueTask CancelStoppedAsync()
     {
         RunningAttempt[] attempts = [.. workers.Running];
-        JobVersion[] jobs = await queue.ReadJobsAsync([.. attempts.Select(static a => a.Job.Id)]).ConfigureAwait(false);
+        JobVersion[] jobs = await queue.ReadJobsAsync([.. attempts.Select(static a => a.Job.Id)]);
         foreach ((RunningAttempt attempt, JobVersion stored) in attempts.Zip(jobs))
         {
             if (stored.Job?.Stop is JobStop.Cancel or JobStop.Delete)

@@ -1,11 +1,13 @@
+using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 using Paxtor.Sessions;
 using Paxtor.Store;
 
 namespace Paxtor.JobQueues;
 
-/// <summary>A node's workers for a queue: claims a job for each free one, and records its end. On the loop.</summary>
+/// <summary>A node's workers for a queue: claims a job for each free one, and records its end.</summary>
 /// <remarks>A worker is only a number. Its completion and its next claim share a commit.</remarks>
+[OnLoop]
 internal sealed class QueueWorkers
 {
     private readonly QueueStore queue;
@@ -73,9 +75,9 @@ internal sealed class QueueWorkers
     {
         isStopping = true;
         while (held.Count > 0)
-            await released.WaitAsync().ConfigureAwait(false);
+            await released.WaitAsync();
         Upkeep.Stop();
-        await history.StopAsync().ConfigureAwait(false);
+        await history.StopAsync();
     }
 
     /// <summary>Cancels all attempts for a shutdown.</summary>

@@ -4,7 +4,7 @@ using Paxtor.Loop;
 
 namespace Paxtor.JobQueues;
 
-/// <summary>Finds ready jobs for a node's workers, a little ahead of their need. On the loop.</summary>
+/// <summary>Finds ready jobs for a node's workers, a little ahead of their need.</summary>
 /// <remarks>
 /// <para>It reserves nothing, so a job never waits for a busy node while another is free, and correctness does not
 /// depend on it.</para>
@@ -15,6 +15,7 @@ namespace Paxtor.JobQueues;
 /// <param name="queue">The queue.</param>
 /// <param name="workers">The number of this node's workers.</param>
 /// <param name="onFound">Called when <see cref="TryTake"/> may succeed again.</param>
+[OnLoop]
 internal sealed class ReadyScanner(QueueStore queue, int workers, Action onFound)
 {
     private const int MaxPage = 512;
@@ -152,7 +153,7 @@ internal sealed class ReadyScanner(QueueStore queue, int workers, Action onFound
                 page = queue.ReadAsync(QueueStore.First(KeyRange.Between(current.NextPage.Value, end), pageSize));
             }
 
-            foreach (JobVersion version in await queue.ReadJobsAsync(ids).ConfigureAwait(false))
+            foreach (JobVersion version in await queue.ReadJobsAsync(ids))
             {
                 current.IdsToRead.Dequeue();
                 if (version.Job?.Stage == JobStage.Ready)
@@ -160,7 +161,7 @@ internal sealed class ReadyScanner(QueueStore queue, int workers, Action onFound
             }
 
             if (page is not null)
-                AddPage(current, (await page.Value.ConfigureAwait(false)).Results[0].Items, pageSize);
+                AddPage(current, (await page.Value).Results[0].Items, pageSize);
             hasReadFailed = false;
         }
 #pragma warning disable CA1031 // It is reported. If it left this method, it would end the node.
@@ -169,7 +170,7 @@ internal sealed class ReadyScanner(QueueStore queue, int workers, Action onFound
         {
             queue.Report(e);
             hasReadFailed = true;
-            await pause.WaitAsync(PauseAfterError).ConfigureAwait(false);
+            await pause.WaitAsync(PauseAfterError);
         }
 
         isReading = false;

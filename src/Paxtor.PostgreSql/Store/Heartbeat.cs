@@ -1,3 +1,5 @@
+using Paxtor.Foundation.Loop;
+
 namespace Paxtor.PostgreSql;
 
 /// <summary>What a <see cref="Heartbeat"/> sends next.</summary>
@@ -13,8 +15,9 @@ internal enum HeartbeatCall
 
 /// <summary>
 /// Shares a connection between renewals and polls. Neither takes the cluster's lock, so they wait for a batch only
-/// while reads and writes occupy both connections. On the loop.
+/// while reads and writes occupy both connections.
 /// </summary>
+[OnLoop]
 internal sealed class Heartbeat(StoreConnection connection, LeaseRenewer renewer, Poller poller)
 {
     /// <summary>Chooses the next call. One is in flight at a time, which leaves a connection for the batches.</summary>

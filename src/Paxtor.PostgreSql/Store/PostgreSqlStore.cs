@@ -14,6 +14,7 @@ namespace Paxtor.PostgreSql;
 /// and may pass through a pooler. Each call carries the highest revision that the node has seen, and the routines
 /// refuse to work on another history until <c>paxtor_open</c> has ended all sessions.
 /// </remarks>
+[OnLoop]
 internal sealed class PostgreSqlStore : ICoordinationStore, IStoreStatus, IStorePresence, IVoterReader
 {
     /// <summary>How often <see cref="ExpireOverdueAsync"/> checks whether it can return.</summary>
@@ -180,7 +181,7 @@ internal sealed class PostgreSqlStore : ICoordinationStore, IStoreStatus, IStore
             bool hasShortPause = leases.PauseSeconds < limit?.TotalSeconds;
             if (Condition.IsOpen && leases.Overdue == 0 && !hasShortPause)
                 break;
-            await closed.WaitAsync(OverdueCheckInterval).ConfigureAwait(false);
+            await closed.WaitAsync(OverdueCheckInterval);
             waited = Loop.Time.GetElapsedTime(begun);
         }
 

@@ -20,6 +20,7 @@ namespace Paxtor.Quorum.Client;
 /// answer late or never. They have authenticated, so they are trusted. If a frame is malformed all the same, its
 /// connection is closed.
 /// </remarks>
+[OnLoop]
 internal sealed partial class QuorumStore : ICoordinationStore, IStoreStatus, INetworkHandler, ILocalClient
 {
     private readonly VoterSet voters;
@@ -218,7 +219,7 @@ internal sealed partial class QuorumStore : ICoordinationStore, IStoreStatus, IN
     {
         MembersExchange exchange = new(command?.ToBytes());
         CallKind kind = command is null ? CallKind.Members : CallKind.ChangeMembers;
-        await Submit(kind, null, default, default, refusal: null, exchange).Task.ConfigureAwait(false);
+        await Submit(kind, null, default, default, refusal: null, exchange).Task;
         return exchange.Answer!;
     }
 
@@ -233,7 +234,7 @@ internal sealed partial class QuorumStore : ICoordinationStore, IStoreStatus, IN
         ReportExchange exchange = new(question);
         try
         {
-            await Submit(CallKind.Report, null, default, default, refusal: null, exchange).Task.ConfigureAwait(false);
+            await Submit(CallKind.Report, null, default, default, refusal: null, exchange).Task;
             return exchange.Answer;
         }
         catch (InvalidStoreRequestException)
@@ -252,7 +253,7 @@ internal sealed partial class QuorumStore : ICoordinationStore, IStoreStatus, IN
         BackupExchange exchange = new(reader, previous);
         try
         {
-            await Submit(CallKind.Backup, null, default, default, refusal: null, exchange).Task.ConfigureAwait(false);
+            await Submit(CallKind.Backup, null, default, default, refusal: null, exchange).Task;
             return exchange.Answer;
         }
         catch (InvalidStoreRequestException)

@@ -23,6 +23,7 @@ internal enum CallKind
 }
 
 /// <summary>A call of the store: its request, its result, and the continuation of its caller.</summary>
+[OnLoop]
 internal sealed class StoreCall(EventLoop loop)
     : LoopItem,
         IValueTaskSource<TransactionResult>,

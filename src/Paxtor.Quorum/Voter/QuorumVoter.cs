@@ -728,7 +728,8 @@ internal sealed class QuorumVoter : INetworkHandler
         responder.Answer(origin, ResponseStatus.Ok, null, payload.Written);
     }
 
-    /// <summary>Handles the reports of the log worker. On the loop.</summary>
+    /// <summary>Handles the reports of the log worker.</summary>
+    [OnLoop]
     private sealed class WorkerReports(QuorumVoter voter) : ILogWorkerEvents
     {
         // A member that was removed has no driver any more.

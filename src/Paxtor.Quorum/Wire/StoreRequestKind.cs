@@ -1,3 +1,5 @@
+using Paxtor.Foundation.Loop;
+
 namespace Paxtor.Quorum.Wire;
 
 /// <summary>The kinds of <c>StoreRequest</c>. They decide how a voter handles it.</summary>
@@ -25,4 +27,5 @@ internal enum StoreRequestKind
 /// <summary>A lease that has expired on the leader.</summary>
 /// <param name="Lease">Its id.</param>
 /// <param name="Grant">Its <see cref="StateMachine.LeaseRecord.Grant"/>.</param>
+[OnLoop]
 internal readonly record struct LeaseExpiry(long Lease, long Grant);

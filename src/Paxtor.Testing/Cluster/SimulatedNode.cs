@@ -227,19 +227,22 @@ public sealed class SimulatedNode
         Disk = disk;
     }
 
+    [OnLoop]
     private async ValueTask LeaveAsync()
     {
         SimulatedLoop leaving = Loop!;
         NameService?.Leave();
+#pragma warning disable LOOP001 // The actors of a simulated node run on its loop, so their stop completes here.
         if (ProcessRuntime is { } running)
-            await running.StopAsync(StopTimeout).ConfigureAwait(false);
-        await LockService!.CloseAsync().ConfigureAwait(false);
+            await running.StopAsync(StopTimeout);
+#pragma warning restore LOOP001
+        await LockService!.CloseAsync();
         services!.Close(inOrder: true);
         if (Voter is not null)
         {
             var left = new LoopCompletion<bool>(leaving);
             Voter.Leave(() => left.TrySetResult(true));
-            await left.Task.ConfigureAwait(false);
+            await left.Task;
         }
 
         // The last frames are sent at the end of this turn.

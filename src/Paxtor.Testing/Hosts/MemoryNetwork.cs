@@ -7,9 +7,9 @@ using Paxtor.Transport;
 namespace Paxtor.Testing.Hosts;
 
 /// <summary>
-/// The network of a node of a <see cref="TestCluster"/>. It copies frames from loop to loop, without sockets. On the
-/// loop, except where noted.
+/// The network of a node of a <see cref="TestCluster"/>. It copies frames from loop to loop, without sockets.
 /// </summary>
+[OnLoop]
 internal sealed class MemoryNetwork(MemoryFabric fabric, EventLoop loop, string name, long incarnation) : INodeNetwork
 {
     /// <summary>The setting that makes a node listen. Nothing opens this port.</summary>

@@ -12,6 +12,7 @@ namespace Paxtor.Testing.Hosts;
 /// <remarks>
 /// A lease ends only when it is revoked. So a busy machine costs no node its session, and the clock can be set ahead.
 /// </remarks>
+[OnLoop]
 internal sealed class TestStore : ICoordinationStore
 {
     /// <summary>The time to live that a node hears of. The clock can be set ahead by less than that.</summary>
@@ -59,10 +60,10 @@ internal sealed class TestStore : ICoordinationStore
     public ValueTask<TimeSpan> GrantLeaseAsync(LeaseId lease, TimeSpan timeToLive) =>
         SendAsync(async store =>
         {
-            await store.GrantLeaseAsync(lease, Longest).ConfigureAwait(false);
+            await store.GrantLeaseAsync(lease, Longest);
             leases.Add(lease);
             if (hasEnded)
-                await EndLeaseAsync(lease).ConfigureAwait(false);
+                await EndLeaseAsync(lease);
             return Endless;
         });
 
@@ -71,7 +72,7 @@ internal sealed class TestStore : ICoordinationStore
             ? ValueTask.FromException<TimeSpan>(new LeaseNotFoundException(lease))
             : SendAsync(async store =>
             {
-                await store.KeepAliveAsync(lease).ConfigureAwait(false);
+                await store.KeepAliveAsync(lease);
                 return Endless;
             });
 
@@ -81,11 +82,10 @@ internal sealed class TestStore : ICoordinationStore
     /// </summary>
     public async ValueTask RevokeLeaseAsync(LeaseId lease) =>
         await SendAsync(async _ =>
-            {
-                await EndLeaseAsync(lease).ConfigureAwait(false);
-                return true;
-            })
-            .ConfigureAwait(false);
+        {
+            await EndLeaseAsync(lease);
+            return true;
+        });
 
     public IWatch Watch(WatchRequest request, IWatchObserver observer) => new TestWatch(this, request, observer);
 
@@ -179,7 +179,7 @@ internal sealed class TestStore : ICoordinationStore
     {
         if (!leases.Remove(lease))
             throw new LeaseNotFoundException(lease);
-        await shared.RevokeLeaseAsync(lease).ConfigureAwait(false);
+        await shared.RevokeLeaseAsync(lease);
         LookForEnd();
     }
 
@@ -205,7 +205,7 @@ internal sealed class TestStore : ICoordinationStore
     {
         try
         {
-            T result = await request(own!).ConfigureAwait(false);
+            T result = await request(own!);
             fabric.Post(Loop, static s => s.Answer.TrySetResult(s.Result), (Answer: answer, Result: result));
         }
         catch (StoreException e)

@@ -13,6 +13,7 @@ namespace Paxtor.Testing.Stores;
 /// Each instance is one node's connection to the store; <see cref="Connect"/> creates another. Use all members on the
 /// loop. A request is executed and completed in a later work item, never inside the call.
 /// </remarks>
+[OnLoop]
 public sealed class MemoryStore : ICoordinationStore
 {
     private readonly MemoryEngine engine;
@@ -136,7 +137,7 @@ public sealed class MemoryStore : ICoordinationStore
     {
         ProtoWriter writer = new();
         StoreCodec.WriteRevokeLease(writer, lease);
-        await Send(writer, StoreCodec.ReadLeaseResult, TakeFault(null)).ConfigureAwait(false);
+        await Send(writer, StoreCodec.ReadLeaseResult, TakeFault(null));
     }
 
     /// <inheritdoc/>
@@ -207,6 +208,7 @@ public sealed class MemoryStore : ICoordinationStore
 internal delegate T Reader<out T>(ReadOnlySpan<byte> response);
 
 /// <summary>A request on its way to a <see cref="MemoryEngine"/>.</summary>
+[OnLoop]
 internal sealed class MemoryCall<T>(
     MemoryStore node,
     MemoryEngine engine,

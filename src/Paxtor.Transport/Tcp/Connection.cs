@@ -11,6 +11,7 @@ namespace Paxtor.Transport;
 /// its peers fill, and not its own memory. Buffers and socket are freed when the connection is closed and no operation
 /// is running, because the operating system may use them until then.
 /// </remarks>
+[OnLoop]
 internal sealed class Connection
 {
     private readonly EventLoop loop;

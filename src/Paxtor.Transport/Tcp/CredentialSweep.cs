@@ -3,7 +3,7 @@ using Paxtor.Foundation.Loop;
 namespace Paxtor.Transport;
 
 /// <summary>
-/// Ends the use of secrets and certificates that this node no longer accepts, on the open connections. On the loop.
+/// Ends the use of secrets and certificates that this node no longer accepts, on the open connections.
 /// </summary>
 /// <remarks>
 /// Most peers have the new secret too. So both nodes prove it on a new socket, to which the connection moves, and its
@@ -12,6 +12,7 @@ namespace Paxtor.Transport;
 /// connections of revoked certificates are closed at once. Moving is preferred because closing a connection can trigger
 /// an election, and breaks the links between actors.
 /// </remarks>
+[OnLoop]
 internal sealed class CredentialSweep
 {
     /// <summary>The longest wait for one peer, before the next one is asked or closed.</summary>

@@ -4,9 +4,8 @@ using Paxtor.Foundation.Wire;
 
 namespace Paxtor.Transport;
 
-/// <summary>
-/// The peers of a node. It dials them, and decides which of several connections to a peer is used. On the loop.
-/// </summary>
+/// <summary>The peers of a node. It dials them, and decides which of several connections to a peer is used.</summary>
+[OnLoop]
 internal sealed class PeerTable
 {
     private readonly TcpNetworkOptions options;

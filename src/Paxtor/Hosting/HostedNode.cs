@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Paxtor.Foundation.Loop;
 using Paxtor.Locks;
 using Paxtor.Loop;
 using Paxtor.Node;
@@ -169,15 +170,16 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
 
     /// <summary>
     /// Fails the lock requests that hold up the host's start while the database is missing, since their callers may be
-    /// the ones to create it. A background service passes another token, and keeps waiting. On the loop.
+    /// the ones to create it. A background service passes another token, and keeps waiting.
     /// </summary>
+    [OnLoop]
     private async ValueTask GuardStartAsync(LockService locks, IStorePresence store)
     {
         LoopAutoResetEvent pause = new(locks.Loop);
         // The next answer may predate a database that was created just before a request. The one after that cannot.
         (object? seen, LockRequest[] waiting, LockRequest[] stuck) = (null, [], []);
         TimeSpan interval = TimeSpan.FromSeconds(1);
-        for (; !HostStarted.IsCancellationRequested; await pause.WaitAsync(interval).ConfigureAwait(false))
+        for (; !HostStarted.IsCancellationRequested; await pause.WaitAsync(interval))
         {
             if (store.Absence is not { } absence || absence == seen)
                 continue;

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Paxtor.Foundation.Loop;
 using Paxtor.Locks;
 using Paxtor.Loop;
 using Paxtor.Node;
@@ -193,9 +194,10 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
             SingletonLogMessages.OutlastsHost(log, registration.Key, registration.Service.Name);
     }
 
+    [OnLoop]
     private async ValueTask RunElectorAsync(SingletonElector begun)
     {
-        await begun.RunAsync().ConfigureAwait(false);
+        await begun.RunAsync();
         electorEnded.SetResult();
     }
 }

@@ -19,6 +19,7 @@ namespace Paxtor.Locks;
 /// <para>An acquisition does not watch its own entry. The store removes the entry with the lease, whose end the watch
 /// of the session's key reports. The entry is also read again before the lock is owned.</para>
 /// </remarks>
+[OnLoop]
 internal sealed class ExclusiveAcquisition(LockService service, LockOwnerState? owner, Pid pid, LockKey key)
     : QueueProtocol(service, owner, pid, key),
         ILockQueueObserver
@@ -99,7 +100,7 @@ internal sealed class ExclusiveAcquisition(LockService service, LockOwnerState? 
                 ahead.successor = this;
             hasTurn = ahead is { isPassedOn: true };
             while (IsInLine && !mustCheckQueue && !hasTurn)
-                await WaitForChangeAsync().ConfigureAwait(false);
+                await WaitForChangeAsync();
             watch?.Dispose();
             if (ahead is not null && ReferenceEquals(ahead.successor, this))
                 ahead.successor = null;
@@ -110,11 +111,11 @@ internal sealed class ExclusiveAcquisition(LockService service, LockOwnerState? 
 
             // The store refuses watches beyond its limit. An acquisition without a watch reads the queue at intervals.
             if (watchRefused)
-                await WakeUp.WaitAsync(backoff.Next()).ConfigureAwait(false);
+                await WakeUp.WaitAsync(backoff.Next());
             if (!IsWanted)
                 return false;
             BackToContacting();
-            if (await ReadPlaceAsync(session).ConfigureAwait(false) is not { } seen || !IsWanted)
+            if (await ReadPlaceAsync(session) is not { } seen || !IsWanted)
                 return false;
             if (
                 seen.Results[0].First is not { } own
@@ -165,9 +166,7 @@ internal sealed class ExclusiveAcquisition(LockService service, LockOwnerState? 
     protected override Entered OnEntered(OperationResult[] results) => Found(results[0].First, CreateRevision);
 
     protected override async ValueTask<Entered?> OnRecoveredAsync(Session session) =>
-        await ReadPlaceAsync(session).ConfigureAwait(false) is { } seen
-            ? Found(seen.Results[1].First, seen.Revision)
-            : null;
+        await ReadPlaceAsync(session) is { } seen ? Found(seen.Results[1].First, seen.Revision) : null;
 
     protected override KeyValue OnNotEntered(OperationResult[] reads) =>
         reads[0].First ?? throw new InvalidOperationException($"The queue of {Key} is neither empty nor has an entry.");

@@ -9,12 +9,13 @@ namespace Paxtor.Locks;
 
 /// <summary>
 /// One owner's acquisition of one lock, or of several at once. It keeps the requests of the owner that share it, and
-/// answers them. On the loop.
+/// answers them.
 /// </summary>
 /// <remarks>
 /// <see cref="LockOwnership"/> takes over once the lock is held, and <see cref="QueueProtocol"/> talks to the store.
 /// The three are one object, so that a lock costs one allocation for them.
 /// </remarks>
+[OnLoop]
 internal abstract class LockAcquisition(LockService service, LockOwnerState? owner, Pid pid, LockKey key)
     : LockOwnership(service, owner, pid, key)
 {
@@ -332,7 +333,7 @@ internal abstract class LockAcquisition(LockService service, LockOwnerState? own
         );
         try
         {
-            await StoreRetry.CommitAsync(Service.Store, transaction, this, isWanted).ConfigureAwait(false);
+            await StoreRetry.CommitAsync(Service.Store, transaction, this, isWanted);
         }
         catch (LeaseNotFoundException)
         {

@@ -87,6 +87,7 @@ internal sealed class LockHold(LockAcquisition acquisition, bool mustEndNode) : 
         acquisition.Service.GuardedWriteWarning.Log(acquisition.Service.Log, warning);
 
     /// <summary>Releases the hold, for code that runs on the loop.</summary>
+    [OnLoop]
     public ValueTask ReleaseAsync()
     {
         MarkDisposed();
@@ -123,9 +124,10 @@ internal sealed class LockHold(LockAcquisition acquisition, bool mustEndNode) : 
 
     private void Finish() => LoopTasks.Run(acquisition.Loop, FinishAsync());
 
+    [OnLoop]
     private async ValueTask FinishAsync()
     {
-        await acquisition.ReleaseAsync(this).ConfigureAwait(false);
+        await acquisition.ReleaseAsync(this);
         disposing!.SetResult();
     }
 

@@ -2,8 +2,9 @@ using Paxtor.Foundation.Loop;
 
 namespace Paxtor.Locks;
 
-/// <summary>The acquisitions of an explicit owner, at most one for each key. On the loop.</summary>
+/// <summary>The acquisitions of an explicit owner, at most one for each key.</summary>
 /// <param name="pid">The pid of the owner.</param>
+[OnLoop]
 internal sealed class LockOwnerState(Pid pid)
 {
     private readonly Dictionary<LockKey, LockAcquisition> acquisitions = [];

@@ -8,8 +8,9 @@ namespace Paxtor.Locks;
 
 /// <summary>
 /// The part of a <see cref="LockAcquisition"/> that its handles and its session see: whether the lock is held, and how
-/// it is released, lost or revoked. On the loop, except for members that say otherwise.
+/// it is released, lost or revoked.
 /// </summary>
+[OnLoop]
 internal abstract class LockOwnership(LockService service, LockOwnerState? owner, Pid pid, LockKey key)
     : SessionResource
 {
@@ -231,11 +232,11 @@ internal abstract class LockOwnership(LockService service, LockOwnerState? owner
         // the entry is removed.
         _ = Fence;
         HoldEnded();
-        await Service.Sessions.LoseAsync(this, Session!).ConfigureAwait(false);
+        await Service.Sessions.LoseAsync(this, Session!);
         // If the session is lost meanwhile, the owner may still work. A release would hide that from the watchdog. Then
         // the node would not end for an owner with OnLost.FailFast, and the next owner would run beside it.
         if (!IsLost)
-            await ReleaseAllAsync().ConfigureAwait(false);
+            await ReleaseAllAsync();
     }
 
     protected void BeginOwnership(long token)

@@ -187,6 +187,7 @@ internal abstract class LockRequest(
 }
 
 /// <summary>A request from code that runs on the loop, which awaits it there.</summary>
+[OnLoop]
 internal sealed class LoopLockRequest(
     LockService service,
     LockOwnerState? owner,

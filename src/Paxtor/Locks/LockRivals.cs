@@ -1,17 +1,19 @@
 using System.Globalization;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Text;
 
 namespace Paxtor.Locks;
 
 /// <summary>
 /// The entries that keep out a request, as the read that refused it has shown them. They explain its time-out without
-/// another round trip. On the loop.
+/// another round trip.
 /// </summary>
 /// <param name="Blocker">An entry that excludes the request. It may be waiting itself.</param>
 /// <param name="Reads">
 /// The first entries of each queue, in the order of the keys, with the same number of reads for each. Or none.
 /// </param>
+[OnLoop]
 internal readonly record struct LockRivals(KeyValue Blocker, OperationResult[] Reads)
 {
     /// <summary>The key in <see cref="Exception.Data"/> of the text that names the holders.</summary>

@@ -10,9 +10,10 @@ using Paxtor.Transport;
 namespace Paxtor.Locks;
 
 /// <summary>
-/// The locks of one node. On the loop, except for members that say otherwise. Other threads use
+/// The locks of one node. Other threads use
 /// <see cref="NodeLocks"/>.
 /// </summary>
+[OnLoop]
 internal sealed class LockService
 {
     private static readonly TimeSpan MaxInspectionInterval = TimeSpan.FromSeconds(15);
@@ -329,16 +330,16 @@ internal sealed class LockService
         for (int i = 0; i < had.Length; i++)
             releases[i] = had[i].CloseAsync(OwnerDisposed);
         foreach (ValueTask release in releases)
-            await release.ConfigureAwait(false);
+            await release;
     }
 
     /// <summary>Finds the owner of a lock; null when there is none. Linearizable.</summary>
     /// <exception cref="NoQuorumException">There is no quorum.</exception>
     public async ValueTask<Pid?> WhereIsAsync(LockKey key)
     {
-        TransactionResult result = await Store
-            .CommitAsync(Transaction.Of(Operation.Get(LockQueueKeys.QueueOf(key), SortTarget.CreateRevision, limit: 1)))
-            .ConfigureAwait(false);
+        TransactionResult result = await Store.CommitAsync(
+            Transaction.Of(Operation.Get(LockQueueKeys.QueueOf(key), SortTarget.CreateRevision, limit: 1))
+        );
         return result.Results[0].First is { } first ? LockQueueRecord.Decode(first).Pid : null;
     }
 
@@ -346,14 +347,12 @@ internal sealed class LockService
     /// <exception cref="NoQuorumException">There is no quorum.</exception>
     public async ValueTask<IReadOnlyList<LockQueueEntry>> GetQueueAsync(LockKey key)
     {
-        TransactionResult result = await Store
-            .CommitAsync(
-                Transaction.Of(
-                    Operation.Get(WellKnownKeys.TokenBase),
-                    Operation.Get(LockQueueKeys.QueueOf(key), SortTarget.CreateRevision)
-                )
+        TransactionResult result = await Store.CommitAsync(
+            Transaction.Of(
+                Operation.Get(WellKnownKeys.TokenBase),
+                Operation.Get(LockQueueKeys.QueueOf(key), SortTarget.CreateRevision)
             )
-            .ConfigureAwait(false);
+        );
         return LockListing.Entries(result.Results[1].Items, SessionFactory.TokenBaseOf(result.Results[0].First));
     }
 
@@ -361,23 +360,21 @@ internal sealed class LockService
     /// <exception cref="NoQuorumException">There is no quorum.</exception>
     public async ValueTask<KeyValue?> FindEntryAsync(LockKey key, long token)
     {
-        TokenState tokens = await TokenState.ReadAsync(Store).ConfigureAwait(false);
+        TokenState tokens = await TokenState.ReadAsync(Store);
         long revision = token - tokens.Base;
         if (revision <= 0)
             return null;
-        TransactionResult result = await Store
-            .CommitAsync(
-                Transaction.Of(
-                    Operation.Get(
-                        LockQueueKeys.QueueOf(key),
-                        SortTarget.CreateRevision,
-                        descending: true,
-                        limit: 1,
-                        maxCreateRevision: revision
-                    )
+        TransactionResult result = await Store.CommitAsync(
+            Transaction.Of(
+                Operation.Get(
+                    LockQueueKeys.QueueOf(key),
+                    SortTarget.CreateRevision,
+                    descending: true,
+                    limit: 1,
+                    maxCreateRevision: revision
                 )
             )
-            .ConfigureAwait(false);
+        );
         return result.Results[0].First is { } last && last.CreateRevision == revision ? last : null;
     }
 
@@ -394,7 +391,7 @@ internal sealed class LockService
             if (acquisition.FindToken() != token || !acquisition.Keys.Contains(key))
                 continue;
             LockLogMessages.Revoked(Log, by, acquisition.Key, token, acquisition.Pid);
-            await acquisition.RevokeAsync().ConfigureAwait(false);
+            await acquisition.RevokeAsync();
             return true;
         }
 
@@ -414,7 +411,7 @@ internal sealed class LockService
         inspectionTimer.Dispose();
         foreach (LockAcquisition acquisition in Snapshot())
             acquisition.Abandon(NodeStopped);
-        await Sessions.CloseAsync().ConfigureAwait(false);
+        await Sessions.CloseAsync();
         quorumRegistration.Dispose();
     }
 
@@ -498,7 +495,7 @@ internal sealed class LockService
                 continue;
             LockKey key = acquisition.Keys[0];
             if (!owners.TryGetValue(key, out string? owner))
-                owners.Add(key, owner = await DescribeOwnerAsync(key).ConfigureAwait(false));
+                owners.Add(key, owner = await DescribeOwnerAsync(key));
             LockLogMessages.SlowWait(Log, acquisition.Pid, acquisition.Key, options.SlowWait, owner);
         }
 
@@ -507,7 +504,7 @@ internal sealed class LockService
             .. slow.Where(static a => a is { IsPending: true, HasCall: true }).Select(static a => a.Pid),
         ];
         if (callers.Count > 0)
-            await LogDeadlocksAsync(callers).ConfigureAwait(false);
+            await LogDeadlocksAsync(callers);
     }
 
     /// <summary>Logs the deadlocks in which requests of this node are.</summary>
@@ -518,10 +515,10 @@ internal sealed class LockService
         {
             for (StoreKey? from = LockQueueKeys.All; from is { } start && queues.Count < MaxQueuesInSearch; )
             {
-                LockListing.Page page = await LockListing.ReadAsync(Store, start, ForeignRecords).ConfigureAwait(false);
+                LockListing.Page page = await LockListing.ReadAsync(Store, start, ForeignRecords);
                 queues.AddRange(page.Queues);
                 if (page.CutOff is { } cut)
-                    queues.Add(new LockQueue(cut, await GetQueueAsync(cut).ConfigureAwait(false)));
+                    queues.Add(new LockQueue(cut, await GetQueueAsync(cut)));
                 from = page.Next;
             }
         }
@@ -542,7 +539,7 @@ internal sealed class LockService
     {
         try
         {
-            return await WhereIsAsync(key).ConfigureAwait(false) is { } owner ? owner.ToString() : "none now";
+            return await WhereIsAsync(key) is { } owner ? owner.ToString() : "none now";
         }
 #pragma warning disable CA1031 // The line is written all the same, and says why it names no owner.
         catch (Exception e)

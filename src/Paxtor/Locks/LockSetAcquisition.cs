@@ -19,6 +19,7 @@ namespace Paxtor.Locks;
 /// entries behind its own. These never wait for it, and not for an owner of the same lock that does. So only one lock
 /// can be acquired with <see cref="LockMode.Upgradeable"/> at once.</para>
 /// </remarks>
+[OnLoop]
 internal sealed class LockSetAcquisition(
     LockService service,
     LockOwnerState? owner,
@@ -128,7 +129,7 @@ internal sealed class LockSetAcquisition(
         BeginToWait();
         // A try that has lost the race for a place needs no view.
         if (MustAnswerTries)
-            await WaitForChangeAsync().ConfigureAwait(false);
+            await WaitForChangeAsync();
         if (!IsInLine)
             return false;
         turnsLeft = keys.Length;
@@ -138,7 +139,7 @@ internal sealed class LockSetAcquisition(
         for (int i = 0; i < keys.Length; i++)
             views[i]!.Add(CreateRevision, this);
         while (IsInLine && turnsLeft > 0)
-            await WaitForChangeAsync().ConfigureAwait(false);
+            await WaitForChangeAsync();
         for (int i = 0; i < keys.Length; i++)
             Leave(i);
         return IsInLine;

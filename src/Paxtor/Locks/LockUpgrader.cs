@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 using Paxtor.Sessions;
 using Paxtor.Store;
@@ -7,7 +8,7 @@ namespace Paxtor.Locks;
 
 /// <summary>
 /// Upgrades a held lock. It also records since when the owner has the lock, because all changes of the entries must be
-/// made one after the other. On the loop.
+/// made one after the other.
 /// </summary>
 /// <remarks>
 /// <para>An upgrade first tries to become exclusive at once, on condition that there are no shared entries. If there
@@ -19,6 +20,7 @@ namespace Paxtor.Locks;
 /// reader behind it. W is cancelled, and the reader gets the lock. Then the owner becomes exclusive beside it.</para>
 /// <para>Each change compares the revision of the one before. So a late copy changes nothing.</para>
 /// </remarks>
+[OnLoop]
 internal sealed class LockUpgrader(LockSetAcquisition held, LockQueueRecord entered)
 {
     private readonly LoopAutoResetEvent writes = new(held.Loop);
@@ -88,14 +90,14 @@ internal sealed class LockUpgrader(LockSetAcquisition held, LockQueueRecord ente
             if (mustRecord)
             {
                 // Not written yet if a copy of the last change while it waited has come in between.
-                mustRecord = !await PutAsync(upgrade, condition: null).ConfigureAwait(false);
+                mustRecord = !await PutAsync(upgrade, condition: null);
             }
             else if (asked is not { IsAnswered: false })
             {
                 if (IsUpgraded || (upgrade == UpgradeStage.None && unsettledAt != modRevision))
                     break;
                 // The wait for the upgrade has ended. Shared owners are let in again.
-                await PutAsync(UpgradeStage.None, condition: null).ConfigureAwait(false);
+                await PutAsync(UpgradeStage.None, condition: null);
             }
             else if (upgrade == UpgradeStage.Exclusive)
             {
@@ -104,19 +106,19 @@ internal sealed class LockUpgrader(LockSetAcquisition held, LockQueueRecord ente
             }
             else if (upgrade == UpgradeStage.Waiting)
             {
-                await WaitForSharedAsync(asked).ConfigureAwait(false);
+                await WaitForSharedAsync(asked);
             }
             else
             {
                 Compare noneShared = Compare.NoneIn(
                     LockQueueKeys.PartOf(LockQueueKeys.QueueOf(held.Key), shared: true)
                 );
-                if (await PutAsync(UpgradeStage.Exclusive, noneShared).ConfigureAwait(false))
+                if (await PutAsync(UpgradeStage.Exclusive, noneShared))
                     continue;
-                if (asked.IsAnswered || (!asked.Blocks && await TryPastSharedAsync(asked).ConfigureAwait(false)))
+                if (asked.IsAnswered || (!asked.Blocks && await TryPastSharedAsync(asked)))
                     continue;
                 record = record with { CallerPids = asked.Call?.CallerPids, Call = asked.Call?.FindName() };
-                await PutAsync(UpgradeStage.Waiting, condition: null).ConfigureAwait(false);
+                await PutAsync(UpgradeStage.Waiting, condition: null);
             }
         }
 
@@ -134,16 +136,14 @@ internal sealed class LockUpgrader(LockSetAcquisition held, LockQueueRecord ente
     /// <returns>False if too many upgradeable entries stand before the first shared one to tell.</returns>
     private async ValueTask<bool> TryPastSharedAsync(LockUpgrade request)
     {
-        TransactionResult? result = await StoreRetry
-            .CommitAsync(
-                Service.Store,
-                Transaction.Of(held.ReadsOf(0)),
-                request,
-                r => IsOwner && !r.IsAnswered,
-                writes,
-                FailUpgrade
-            )
-            .ConfigureAwait(false);
+        TransactionResult? result = await StoreRetry.CommitAsync(
+            Service.Store,
+            Transaction.Of(held.ReadsOf(0)),
+            request,
+            r => IsOwner && !r.IsAnswered,
+            writes,
+            FailUpgrade
+        );
         if (result?.Results[1].First is not { } reader)
             return true;
         KeyValue[] before = Array.FindAll(result.Results[0].Items, e => e.CreateRevision < reader.CreateRevision);
@@ -151,8 +151,7 @@ internal sealed class LockUpgrader(LockSetAcquisition held, LockQueueRecord ente
             Array.Find(before, e => LockQueueRecord.Read(e, Service.ForeignRecords).Mode == LockMode.Exclusive) is
             { } writer
         )
-            await PutAsync(UpgradeStage.Exclusive, Compare.CreateIs(writer.Key, writer.CreateRevision))
-                .ConfigureAwait(false);
+            await PutAsync(UpgradeStage.Exclusive, Compare.CreateIs(writer.Key, writer.CreateRevision));
         else if (before.Length < LockSetAcquisition.ReadEntries)
             request.TimeOut([reader]);
         else
@@ -170,10 +169,10 @@ internal sealed class LockUpgrader(LockSetAcquisition held, LockQueueRecord ente
         {
             if (view.CanUpgrade(held.CreateRevision, modRevision, out Compare? guard))
             {
-                if (await PutAsync(UpgradeStage.Exclusive, guard).ConfigureAwait(false))
+                if (await PutAsync(UpgradeStage.Exclusive, guard))
                     break;
                 // The view does not know of the change yet that the store knows. Its signal may have come already.
-                await writes.WaitAsync(backoff.Next()).ConfigureAwait(false);
+                await writes.WaitAsync(backoff.Next());
             }
             else if (!request.Blocks && view.Revision >= modRevision)
             {
@@ -181,7 +180,7 @@ internal sealed class LockUpgrader(LockSetAcquisition held, LockQueueRecord ente
             }
             else
             {
-                await writes.WaitAsync().ConfigureAwait(false);
+                await writes.WaitAsync();
             }
         }
 
@@ -209,9 +208,14 @@ internal sealed class LockUpgrader(LockSetAcquisition held, LockQueueRecord ente
         try
         {
             int attempts = 0;
-            TransactionResult? result = await StoreRetry
-                .CommitAsync(Service.Store, transaction, this, a => a.IsOwner && ++attempts > 0, writes, FailUpgrade)
-                .ConfigureAwait(false);
+            TransactionResult? result = await StoreRetry.CommitAsync(
+                Service.Store,
+                transaction,
+                this,
+                a => a.IsOwner && ++attempts > 0,
+                writes,
+                FailUpgrade
+            );
             if (attempts > 1)
                 unsettledAt = modRevision;
             if (result is null)
@@ -240,7 +244,7 @@ internal sealed class LockUpgrader(LockSetAcquisition held, LockQueueRecord ente
 
         // The session has ended. Its renewal finds that out, and the owner is notified.
         while (IsOwner)
-            await writes.WaitAsync().ConfigureAwait(false);
+            await writes.WaitAsync();
         return false;
     }
 }

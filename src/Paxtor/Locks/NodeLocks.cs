@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Boundary;
+using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 using Paxtor.Store;
 
@@ -157,7 +158,7 @@ internal class NodeLocks(LockService service) : ILocks, IFenceChecker
         return answer;
     }
 
-    private Task<T> ReadAsync<T>(Func<ValueTask<T>> read, LockKey key, CancellationToken cancellationToken)
+    private Task<T> ReadAsync<T>([OnLoop] Func<ValueTask<T>> read, LockKey key, CancellationToken cancellationToken)
     {
         cancellationToken = BeginRead(cancellationToken);
         Task<T> result = CallerQueue.RelayAsync(
@@ -167,11 +168,12 @@ internal class NodeLocks(LockService service) : ILocks, IFenceChecker
         return cancellationToken.CanBeCanceled ? result.WaitAsync(cancellationToken) : result;
     }
 
+    [OnLoop]
     private static async ValueTask<T> ReadOnLoopAsync<T>(Func<ValueTask<T>> read, LockKey key)
     {
         try
         {
-            return await read().ConfigureAwait(false);
+            return await read();
         }
         catch (StoreException e) when (StoreErrors.HasPublic(e))
         {
@@ -244,9 +246,10 @@ internal sealed class NodeLockOwner(NodeLocks locks, LockService service, LockOw
 
     private Foundation.Loop.EventLoop Loop => service.Loop;
 
+    [OnLoop]
     private async ValueTask CloseAsync()
     {
-        await service.CloseOwnerAsync(state).ConfigureAwait(false);
+        await service.CloseOwnerAsync(state);
         closed.SetResult();
     }
 }

@@ -9,12 +9,13 @@ namespace Paxtor.Locks;
 
 /// <summary>
 /// The steps of an acquisition in the store, with their retries: it puts an entry into each queue, waits for its turn,
-/// and removes the entries. On the loop.
+/// and removes the entries.
 /// </summary>
 /// <remarks>
 /// Subclasses make the transactions, and find the turn. <see cref="ExclusiveAcquisition"/> is for one exclusive lock,
 /// which is most common and must be fast. <see cref="LockSetAcquisition"/> is for all others.
 /// </remarks>
+[OnLoop]
 internal abstract class QueueProtocol(LockService service, LockOwnerState? owner, Pid pid, LockKey key)
     : LockAcquisition(service, owner, pid, key)
 {
@@ -50,7 +51,7 @@ internal abstract class QueueProtocol(LockService service, LockOwnerState? owner
     public async ValueTask RunAsync()
     {
         if (!Service.Leftovers.IsEmpty)
-            await Service.Leftovers.WaitAsync(this, WakeUp).ConfigureAwait(false);
+            await Service.Leftovers.WaitAsync(this, WakeUp);
         while (IsWanted)
         {
             LeaveTries();
@@ -59,35 +60,34 @@ internal abstract class QueueProtocol(LockService service, LockOwnerState? owner
                 if (Service.Sessions.Denial is { } denial)
                     Refused(denial);
                 else
-                    await WakeUp.WaitAsync().ConfigureAwait(false);
+                    await WakeUp.WaitAsync();
                 continue;
             }
 
             Session = session;
             Ticket = AnyoneWaits ? null : TryLine.Join(this);
             while (Ticket is { IsWaiting: true } && IsWanted && !IsLost && !AnyoneWaits)
-                await WakeUp.WaitAsync().ConfigureAwait(false);
+                await WakeUp.WaitAsync();
             if (Ticket is { Turn: null })
                 continue;
-            if (!Service.Admission.TryEnter() && !await WaitForAdmissionAsync().ConfigureAwait(false))
+            if (!Service.Admission.TryEnter() && !await WaitForAdmissionAsync())
                 continue;
             Withdrawal = Withdrawal.None;
             EnteredAt = Loop.Time.GetTimestamp();
-            Entered? found = await EnterAsync(session).ConfigureAwait(false);
+            Entered? found = await EnterAsync(session);
             Service.Admission.Leave();
             if (found == Entered.AsWaiter)
                 LeaveTries();
             if (found is { } entered)
             {
-                bool isTurn =
-                    entered == Entered.AsOwner || (IsWanted && await WaitForTurnAsync(session).ConfigureAwait(false));
+                bool isTurn = entered == Entered.AsOwner || (IsWanted && await WaitForTurnAsync(session));
                 if (isTurn && IsWanted && session.TryAttach(this))
                 {
                     BecomeOwner(session);
                     return;
                 }
 
-                await RemoveAsync(session, null).ConfigureAwait(false);
+                await RemoveAsync(session, null);
             }
             else
             {
@@ -195,7 +195,7 @@ internal abstract class QueueProtocol(LockService service, LockOwnerState? owner
             try
             {
                 Transaction transaction = waits ? EnterLast(session) : EnterIfFree(session);
-                commit = session.Fence.Judge(await Service.Store.CommitAsync(transaction).ConfigureAwait(false), used);
+                commit = session.Fence.Judge(await Service.Store.CommitAsync(transaction), used);
             }
             catch (InvalidStoreRequestException e)
             {
@@ -204,7 +204,7 @@ internal abstract class QueueProtocol(LockService service, LockOwnerState? owner
             }
             catch (StoreException e)
             {
-                commit = new FencedResult(await session.Fence.JudgeAsync(e, used).ConfigureAwait(false));
+                commit = new FencedResult(await session.Fence.JudgeAsync(e, used));
             }
 
             switch (commit.Outcome)
@@ -235,16 +235,16 @@ internal abstract class QueueProtocol(LockService service, LockOwnerState? owner
                     break;
 
                 case FencedOutcome.NoQuorum:
-                    await WakeUp.WaitAsync(backoff.Next()).ConfigureAwait(false);
+                    await WakeUp.WaitAsync(backoff.Next());
                     break;
 
                 case FencedOutcome.Settled:
-                    if (await ReadPlaceAsync(session).ConfigureAwait(false) is not { } seen)
+                    if (await ReadPlaceAsync(session) is not { } seen)
                         return null;
                     if (seen.Results[0].First is not { } own)
                         break;
                     CreateRevision = own.CreateRevision;
-                    return await OnRecoveredAsync(session).ConfigureAwait(false);
+                    return await OnRecoveredAsync(session);
 
                 case FencedOutcome.FenceMoved:
                     break;
@@ -275,7 +275,7 @@ internal abstract class QueueProtocol(LockService service, LockOwnerState? owner
         {
             try
             {
-                result = await Service.Store.CommitAsync(NewRemoval(firstTry, trace)).ConfigureAwait(false);
+                result = await Service.Store.CommitAsync(NewRemoval(firstTry, trace));
                 break;
             }
             catch (StoreException e) when (StoreErrors.MayPass(e))
@@ -287,7 +287,7 @@ internal abstract class QueueProtocol(LockService service, LockOwnerState? owner
                 if (isEarly && e is OutcomeUnknownException)
                     continue;
                 firstTry?.TrySetResult(false);
-                await WakeUp.WaitAsync(backoff.Next()).ConfigureAwait(false);
+                await WakeUp.WaitAsync(backoff.Next());
             }
         }
 
@@ -299,7 +299,7 @@ internal abstract class QueueProtocol(LockService service, LockOwnerState? owner
     private async ValueTask<bool> AnswerTriesAsync()
     {
         MustAnswerTries = false;
-        Withdrawal = await LockWithdrawal.RunAsync(this, Service.Store, WakeUp).ConfigureAwait(false);
+        Withdrawal = await LockWithdrawal.RunAsync(this, Service.Store, WakeUp);
         return true;
     }
 
@@ -316,9 +316,7 @@ internal abstract class QueueProtocol(LockService service, LockOwnerState? owner
     /// <returns>False when no request waits any more, or the session is lost.</returns>
     private async ValueTask<bool> WaitForAdmissionAsync()
     {
-        bool isAdmitted = await Service
-            .Admission.WaitAsync(WakeUp, this, static a => a.IsWanted && !a.IsLost)
-            .ConfigureAwait(false);
+        bool isAdmitted = await Service.Admission.WaitAsync(WakeUp, this, static a => a.IsWanted && !a.IsLost);
         foreach (LockRequest request in Requests)
             request.OnAdmitted();
         return isAdmitted;

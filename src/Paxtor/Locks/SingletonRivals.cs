@@ -1,13 +1,15 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Store;
 
 namespace Paxtor.Locks;
 
-/// <summary>Warns when a singleton waits behind one of another application with the same key. On the loop.</summary>
+/// <summary>Warns when a singleton waits behind one of another application with the same key.</summary>
 /// <remarks>
 /// Both the application and the class must differ: an upgrade may rename a class, and projects may share one.
 /// </remarks>
+[OnLoop]
 internal sealed partial class SingletonRivals(LockService service)
 {
     private const int MaxEntries = 32;
@@ -29,9 +31,7 @@ internal sealed partial class SingletonRivals(LockService service)
         TransactionResult? queue = null;
         try
         {
-            queue = await StoreRetry
-                .CommitAsync(service.Store, Transaction.Of(read), waiter, static w => w.IsWaiting)
-                .ConfigureAwait(false);
+            queue = await StoreRetry.CommitAsync(service.Store, Transaction.Of(read), waiter, static w => w.IsWaiting);
         }
         catch (InvalidStoreRequestException e)
         {

@@ -1,16 +1,18 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 
 namespace Paxtor.Locks;
 
 /// <summary>
 /// Lets the concurrent tries of this node for one lock and mode share an answer of the store. One of them asks. As many
 /// as there are free places take them, and the others are refused, however soon those owners release the lock. A try
-/// that is newer than the question shares the next one, since a place may have been freed before it began. On the loop.
+/// that is newer than the question shares the next one, since a place may have been freed before it began.
 /// </summary>
 /// <remarks>
 /// Counter-example without it: 1,000 callers try a semaphore in a loop. When a place is free, they all enter the queue,
 /// and all but one leave it again. Meanwhile their entries keep out the others, also when the semaphore has no owner.
 /// </remarks>
+[OnLoop]
 internal sealed class TryLine(LockService service, (LockKey Key, int Keys, LockMode Mode) id)
 {
     private readonly LinkedList<Ticket> waiting = new();

@@ -4,8 +4,9 @@ namespace Paxtor.Loop;
 
 /// <summary>
 /// The loop's counterpart of <c>AutoResetEvent</c>, with one waiter. Each change that may matter sets it. The waiter
-/// then checks the whole state again. If it is set several times before a wait, the wait ends once. On the loop.
+/// then checks the whole state again. If it is set several times before a wait, the wait ends once.
 /// </summary>
+[OnLoop]
 internal sealed class LoopAutoResetEvent(EventLoop loop, bool startsSet = false)
 {
     private LoopCompletion<bool>? waiter;
@@ -45,7 +46,7 @@ internal sealed class LoopAutoResetEvent(EventLoop loop, bool startsSet = false)
     {
         timer ??= loop.CreateTimer(static s => ((LoopAutoResetEvent)s!).Set(), this);
         timer.Arm(limit);
-        await WaitAsync().ConfigureAwait(false);
+        await WaitAsync();
         timer.Cancel();
     }
 }

@@ -2,8 +2,9 @@ using Paxtor.Foundation.Loop;
 
 namespace Paxtor.Loop;
 
-/// <summary>Gives one result to all that wait for it. On the loop.</summary>
+/// <summary>Gives one result to all that wait for it.</summary>
 /// <typeparam name="T">The type of the result.</typeparam>
+[OnLoop]
 internal sealed class LoopBroadcast<T>(EventLoop loop)
 {
     private readonly List<LoopCompletion<T>> waiting = [];

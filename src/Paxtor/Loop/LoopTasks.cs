@@ -20,7 +20,7 @@ internal static class LoopTasks
     /// Runs code on the loop, and returns its result to a caller on another thread. An exception goes to the caller,
     /// and does not harm the loop. Thread-safe.
     /// </summary>
-    public static Task<T> RunOnLoopAsync<T>(this EventLoop loop, Func<ValueTask<T>> action)
+    public static Task<T> RunOnLoopAsync<T>(this EventLoop loop, [OnLoop] Func<ValueTask<T>> action)
     {
         TaskCompletionSource<T> done = new(TaskCreationOptions.RunContinuationsAsynchronously);
         loop.PostPaced(static s => _ = CompleteAsync(s.Action, s.Done), (Action: action, Done: done));
@@ -28,10 +28,10 @@ internal static class LoopTasks
     }
 
     /// <inheritdoc cref="RunOnLoopAsync{T}"/>
-    public static Task RunOnLoopAsync(this EventLoop loop, Func<ValueTask> action) =>
+    public static Task RunOnLoopAsync(this EventLoop loop, [OnLoop] Func<ValueTask> action) =>
         loop.RunOnLoopAsync(async () =>
         {
-            await action().ConfigureAwait(false);
+            await action();
             return true;
         });
 
@@ -43,11 +43,12 @@ internal static class LoopTasks
             return ValueTask.FromResult(true);
         });
 
+    [OnLoop]
     private static async Task CompleteAsync<T>(Func<ValueTask<T>> action, TaskCompletionSource<T> done)
     {
         try
         {
-            done.SetResult(await action().ConfigureAwait(false));
+            done.SetResult(await action());
         }
 #pragma warning disable CA1031 // The caller gets it.
         catch (Exception e)
@@ -58,11 +59,12 @@ internal static class LoopTasks
     }
 
     /// <summary>Takes the outcome of a task that no one awaits.</summary>
+    [OnLoop]
     private static async Task ObserveAsync(EventLoop loop, ValueTask recipe)
     {
         try
         {
-            await recipe.ConfigureAwait(false);
+            await recipe;
         }
 #pragma warning disable CA1031 // The loop throws it again, and reports it to the node.
         catch (Exception e)

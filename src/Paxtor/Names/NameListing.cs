@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Sessions;
 using Paxtor.Store;
 
@@ -8,6 +9,7 @@ namespace Paxtor.Names;
 /// Reads all names, page by page in the order of the store's keys. A permanent name is listed at the place of its spec,
 /// with its claim if it has one.
 /// </summary>
+[OnLoop]
 internal static class NameListing
 {
     /// <summary>
@@ -23,9 +25,7 @@ internal static class NameListing
     public static async ValueTask<Page> ReadAsync(ICoordinationStore store, StoreKey from, IForeignRecords foreign)
     {
         KeyRange all = KeyRange.Prefix(NameKeys.All);
-        StorePage page = await StorePage
-            .ReadAsync(store, KeyRange.Between(from, all.End), PageKeys)
-            .ConfigureAwait(false);
+        StorePage page = await StorePage.ReadAsync(store, KeyRange.Between(from, all.End), PageKeys);
         long tokenBase = SessionFactory.TokenBaseOf(page.TokenBase);
         List<NameInfo> names = [];
         List<(LockKey Key, SpecRecord Spec)> specs = [];
@@ -50,11 +50,9 @@ internal static class NameListing
         // One transaction reads many claims.
         foreach ((LockKey Key, SpecRecord Spec)[] part in specs.Chunk(PartKeys))
         {
-            TransactionResult claims = await store
-                .CommitAsync(
-                    Transaction.Of([.. part.Select(static s => Operation.Get(NameKeys.PermanentClaim(s.Key)))])
-                )
-                .ConfigureAwait(false);
+            TransactionResult claims = await store.CommitAsync(
+                Transaction.Of([.. part.Select(static s => Operation.Get(NameKeys.PermanentClaim(s.Key)))])
+            );
             for (int i = 0; i < part.Length; i++)
             {
                 NameInfo info = new(part[i].Key, null, part[i].Spec.Class, NameRestart.Permanent, 0, null, 0);

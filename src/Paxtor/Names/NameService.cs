@@ -222,6 +222,7 @@ internal sealed class NameService : IClusterNames
     /// The node cannot be reached, or has lost its session meanwhile. The connection to a dead node may seem open for
     /// longer than its session lives.
     /// </exception>
+    [OnLoop]
     public async ValueTask<StartNameReply> RequestStartAsync(
         string node,
         StartNameRequest request,
@@ -233,17 +234,15 @@ internal sealed class NameService : IClusterNames
         try
         {
             left.ThrowIfCancellationRequested();
-            return await Remoting
-                .RequestOnLoopAsync(
-                    node,
-                    request,
-                    (writer, id) => request.Write(writer, id, callsEarly: onReserved is not null),
-                    static (in ReplyFrame reply, NodeLink _) => StartNameReplyCodec.Read(reply.Payload),
-                    timeout,
-                    left,
-                    onReserved
-                )
-                .ConfigureAwait(false);
+            return await Remoting.RequestOnLoopAsync(
+                node,
+                request,
+                (writer, id) => request.Write(writer, id, callsEarly: onReserved is not null),
+                static (in ReplyFrame reply, NodeLink _) => StartNameReplyCodec.Read(reply.Payload),
+                timeout,
+                left,
+                onReserved
+            );
         }
         catch (OperationCanceledException)
         {
@@ -311,13 +310,12 @@ internal sealed class NameService : IClusterNames
     /// </summary>
     public void Leave() => Host.Leave();
 
+    [OnLoop]
     private async ValueTask ServeAsync(ReplyAddress address, StartNameRequest request, bool callsEarly)
     {
         try
         {
-            StartNameReply reply = await Moves
-                .StartAsync(request, address.Link.Name, callsEarly ? address : null)
-                .ConfigureAwait(false);
+            StartNameReply reply = await Moves.StartAsync(request, address.Link.Name, callsEarly ? address : null);
             Reply(address, Idle.TimeoutOf(request) is { } idle ? reply with { IdleTimeout = idle } : reply);
         }
         catch (LimitReachedException e)

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 using Paxtor.Processes;
 using Paxtor.State;
@@ -133,8 +134,7 @@ internal sealed class NodeNames : INames
         return await OnStoreAsync(
                 service,
                 async () =>
-                    await service.Claims.LookUpAsync(key).ConfigureAwait(false) is { } found
-                    && (restart is null || restart == found.Restart)
+                    await service.Claims.LookUpAsync(key) is { } found && (restart is null || restart == found.Restart)
                         ? found.Claim.Pid
                         : (Pid?)null,
                 cancellationToken
@@ -156,10 +156,9 @@ internal sealed class NodeNames : INames
                     RetryBackoff backoff = new(service.Loop.Random);
                     LoopAutoResetEvent timer = new(service.Loop);
                     while (
-                        !cancellationToken.IsCancellationRequested
-                        && await service.Claims.IsHeldAfterRemovalAsync(key).ConfigureAwait(false)
+                        !cancellationToken.IsCancellationRequested && await service.Claims.IsHeldAfterRemovalAsync(key)
                     )
-                        await timer.WaitAsync(backoff.Next()).ConfigureAwait(false);
+                        await timer.WaitAsync(backoff.Next());
                     return true;
                 },
                 cancellationToken
@@ -300,7 +299,7 @@ internal sealed class NodeNames : INames
     /// <summary>Runs requests to the store on the loop, and throws their errors as applications see them.</summary>
     internal static async ValueTask<T> OnStoreAsync<T>(
         NameService service,
-        Func<ValueTask<T>> ask,
+        [OnLoop] Func<ValueTask<T>> ask,
         CancellationToken cancellationToken
     )
     {

@@ -1,5 +1,6 @@
 using System.Text;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.State;
 using Paxtor.Store;
 
@@ -51,18 +52,19 @@ internal sealed class StoredKeyListing(NameService service, string className, IS
         );
     }
 
+    [OnLoop]
     private async ValueTask<string?> ReadStoreIdAsync()
     {
-        TransactionResult read = await service
-            .Store.CommitAsync(Transaction.Of(Operation.Get(StateKeys.StoreOf(className))))
-            .ConfigureAwait(false);
+        TransactionResult read = await service.Store.CommitAsync(
+            Transaction.Of(Operation.Get(StateKeys.StoreOf(className)))
+        );
         return read.Results[0].First is { } id ? Encoding.UTF8.GetString(id.Value.Span) : null;
     }
 
-    /// <summary>On the loop.</summary>
     /// <param name="after">The last name of the previous page; null for none.</param>
     /// <param name="statesOnly">Whether to skip records without a state, which a state store may list too.</param>
     /// <param name="cancellationToken">Ends the search.</param>
+    [OnLoop]
     private async ValueTask<bool> ReadClusterAsync(LockKey? after, bool statesOnly, CancellationToken cancellationToken)
     {
         KeyRange all = KeyRange.Prefix(StateKeys.OfClass(className));
@@ -75,9 +77,7 @@ internal sealed class StoredKeyListing(NameService service, string className, IS
         KeyRange? rest = KeyRange.Between(from, all.End);
         while (rest is { } range && Missing > 0 && !cancellationToken.IsCancellationRequested)
         {
-            StorePage page = await StorePage
-                .ReadAsync(service.Store, range, limit, statesOnly ? 0 : emptyBytesMax)
-                .ConfigureAwait(false);
+            StorePage page = await StorePage.ReadAsync(service.Store, range, limit, statesOnly ? 0 : emptyBytesMax);
             foreach (KeyValue item in page.Items.TakeWhile(_ => Missing > 0))
             {
                 bool isLarge = item.Value.IsEmpty || item.Value.Length > emptyBytesMax;

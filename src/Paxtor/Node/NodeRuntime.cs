@@ -116,7 +116,7 @@ internal sealed partial class NodeRuntime
     }
 
     /// <summary>Runs code with the store, on its loop.</summary>
-    public Task<T> OnStoreAsync<T>(Func<ICoordinationStore, ValueTask<T>> action) =>
+    public Task<T> OnStoreAsync<T>([OnLoop] Func<ICoordinationStore, ValueTask<T>> action) =>
         Loop.RunOnLoopAsync(() => action(Store));
 
     /// <summary>Starts a timer that stops with the node. Its callback may arm it again. On the loop.</summary>

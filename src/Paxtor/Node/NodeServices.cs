@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Locks;
 using Paxtor.Names;
 using Paxtor.Processes;
@@ -13,8 +14,9 @@ namespace Paxtor.Node;
 
 /// <summary>
 /// The services of a node above its store: session, locks, members, processes and names. A real node and a simulated
-/// one make them here and differ in the options. On the loop.
+/// one make them here and differ in the options.
 /// </summary>
+[OnLoop]
 internal sealed class NodeServices
 {
     private readonly NodeServicesOptions options;

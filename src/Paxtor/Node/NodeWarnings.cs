@@ -5,7 +5,8 @@ using Paxtor.Quorum.Client;
 
 namespace Paxtor.Node;
 
-/// <summary>Logs the problems of a running node that no request reports. On the loop.</summary>
+/// <summary>Logs the problems of a running node that no request reports.</summary>
+[OnLoop]
 internal static partial class NodeWarnings
 {
     private const string Waits = "is waiting for a quorum, and so are its locks and actors.";

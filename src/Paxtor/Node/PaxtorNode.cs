@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Boundary;
+using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Text;
 using Paxtor.Locks;
 using Paxtor.Loop;
@@ -407,7 +408,7 @@ public sealed class PaxtorNode : IAsyncDisposable
     internal Task KillAsync() => Runtime!.Shutdown.KillAsync();
 
     /// <summary>Runs code with the store, on the loop. Turns errors of the store into public ones.</summary>
-    internal async Task<T> OnStoreAsync<T>(Func<ICoordinationStore, ValueTask<T>> action)
+    internal async Task<T> OnStoreAsync<T>([OnLoop] Func<ICoordinationStore, ValueTask<T>> action)
     {
         try
         {

@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Sessions;
 
 namespace Paxtor.JobQueues;
@@ -19,14 +20,15 @@ internal static class JobFence
         return values is [Kind, string queue, string id] && QueueKeys.IsName(queue) ? (queue, id) : null;
     }
 
-    /// <summary>Checks whether a key is that of a job whose valid attempt has the token. On the loop.</summary>
+    /// <summary>Checks whether a key is that of a job whose valid attempt has the token.</summary>
+    [OnLoop]
     public static async ValueTask<bool> IsHeldAsync(ICoordinationStore store, LockKey key, long token)
     {
         if (Read(key) is not (string queue, string id))
             return false;
         QueueKeys keys = new(queue);
         Transaction readJob = Transaction.Of(Operation.Get(keys.Job(id)));
-        KeyValue? record = (await store.CommitAsync(readJob).ConfigureAwait(false)).Results[0].First;
+        KeyValue? record = (await store.CommitAsync(readJob)).Results[0].First;
         StoredJob? job = record is null ? null : StoredJob.Decode(id, record.Value.Span);
         if (job?.Stage != JobStage.Running)
             return false;
@@ -36,7 +38,7 @@ internal static class JobFence
             Operation.Get(keys.EntriesOf(job)[0]),
             Operation.Get(keys.Workers.Append(QueueKeys.Number(job.Lease)))
         );
-        OperationResult[] read = (await store.CommitAsync(readClaim).ConfigureAwait(false)).Results;
+        OperationResult[] read = (await store.CommitAsync(readClaim)).Results;
         bool sessionLives = read[2].First is not null;
         return sessionLives && SessionFactory.TokenBaseOf(read[0].First) + read[1].First?.ModRevision == token;
     }

@@ -10,13 +10,14 @@ namespace Paxtor.Sessions;
 
 /// <summary>
 /// Revokes the leases of crashed nodes. Their witnesses send a <see cref="CrashNotice"/> when their processes have
-/// certainly ended. On the loop.
+/// certainly ended.
 /// </summary>
 /// <param name="store">The store.</param>
 /// <param name="timeToLive">
 /// The time to live of sessions. A lease that could not be revoked for so long has expired.
 /// </param>
 /// <param name="log">The log.</param>
+[OnLoop]
 internal sealed class CrashNotices(ICoordinationStore store, TimeSpan timeToLive, ILogger log)
 {
     private readonly EventLoop loop = store.Loop;
@@ -65,8 +66,8 @@ internal sealed class CrashNotices(ICoordinationStore store, TimeSpan timeToLive
         try
         {
             long until = loop.Time.GetTimestamp() + loop.Time.ToTimestamp(timeToLive);
-            await ReadAsync(lease, until, timer).ConfigureAwait(false);
-            await LeaseRevocation.TryAsync(store, lease, timer, static () => false).ConfigureAwait(false);
+            await ReadAsync(lease, until, timer);
+            await LeaseRevocation.TryAsync(store, lease, timer, static () => false);
         }
         catch (InvalidStoreRequestException e)
         {
@@ -80,7 +81,7 @@ internal sealed class CrashNotices(ICoordinationStore store, TimeSpan timeToLive
         LoopAutoResetEvent timer = new(loop);
         try
         {
-            SessionRecord? session = await ReadAsync(notice.Lease, until, timer).ConfigureAwait(false);
+            SessionRecord? session = await ReadAsync(notice.Lease, until, timer);
             // Without this check, any node could end the sessions of others.
             if (session is not null && (session.Node != node || session.Incarnation != incarnation))
             {
@@ -97,10 +98,10 @@ internal sealed class CrashNotices(ICoordinationStore store, TimeSpan timeToLive
             if (pause < notice.Delay)
                 pause = notice.Delay;
             if (pause > TimeSpan.Zero)
-                await timer.WaitAsync(pause).ConfigureAwait(false);
-            RevocationOutcome outcome = await LeaseRevocation
-                .TryAsync(store, notice.Lease, timer, () => loop.Time.GetTimestamp() < until)
-                .ConfigureAwait(false);
+                await timer.WaitAsync(pause);
+            RevocationOutcome outcome = await LeaseRevocation.TryAsync(store, notice.Lease, timer, () =>
+                loop.Time.GetTimestamp() < until
+            );
             if (outcome == RevocationOutcome.Revoked)
             {
                 SessionMetrics.Crashed();
@@ -121,16 +122,14 @@ internal sealed class CrashNotices(ICoordinationStore store, TimeSpan timeToLive
     /// <summary>Reads the record of a session. Returns null if the session has ended.</summary>
     private async ValueTask<SessionRecord?> ReadAsync(LeaseId lease, long until, LoopAutoResetEvent timer)
     {
-        TransactionResult? read = await StoreRetry
-            .CommitAsync(
-                store,
-                Transaction.Of(Operation.Get(SessionRecord.KeyOf(lease))),
-                (loop.Time, Until: until),
-                static s => s.Time.GetTimestamp() < s.Until,
-                timer,
-                StoreRetry.ThrowDenial
-            )
-            .ConfigureAwait(false);
+        TransactionResult? read = await StoreRetry.CommitAsync(
+            store,
+            Transaction.Of(Operation.Get(SessionRecord.KeyOf(lease))),
+            (loop.Time, Until: until),
+            static s => s.Time.GetTimestamp() < s.Until,
+            timer,
+            StoreRetry.ThrowDenial
+        );
         return read?.Results[0].First is { } key ? SessionRecord.Decode(key.Value.Span) : null;
     }
 }

@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 
 namespace Paxtor.Sessions;
@@ -16,7 +17,8 @@ internal enum RevocationOutcome
     LeftToExpire,
 }
 
-/// <summary>Revokes leases. On the loop.</summary>
+/// <summary>Revokes leases.</summary>
+[OnLoop]
 internal static class LeaseRevocation
 {
     /// <summary>Revokes a lease. Tries again while there is no quorum or the outcome is unknown.</summary>
@@ -36,7 +38,7 @@ internal static class LeaseRevocation
         {
             try
             {
-                await store.RevokeLeaseAsync(lease).ConfigureAwait(false);
+                await store.RevokeLeaseAsync(lease);
                 return RevocationOutcome.Revoked;
             }
             catch (LeaseNotFoundException)
@@ -47,7 +49,7 @@ internal static class LeaseRevocation
             {
                 if (!triesAgain())
                     return RevocationOutcome.LeftToExpire;
-                await timer.WaitAsync(backoff.Next()).ConfigureAwait(false);
+                await timer.WaitAsync(backoff.Next());
             }
         }
     }

@@ -14,6 +14,7 @@ namespace Paxtor.Sessions;
 /// <param name="options">Validated options.</param>
 /// <param name="wake">Set when it may help to try again at once.</param>
 /// <param name="log">The log.</param>
+[OnLoop]
 internal sealed class SessionFactory(
     ICoordinationStore store,
     Func<byte[]> encode,
@@ -54,13 +55,13 @@ internal sealed class SessionFactory(
             Denial = null;
             try
             {
-                if (await GrantAsync(lease).ConfigureAwait(false) is not { } grant)
+                if (await GrantAsync(lease) is not { } grant)
                     continue;
-                if (await RegisterAsync(lease, grant.SentAt, grant.TimeToLive).ConfigureAwait(false) is not { } session)
+                if (await RegisterAsync(lease, grant.SentAt, grant.TimeToLive) is not { } session)
                     continue;
                 if (session.IsValid)
                     return session;
-                await wake.WaitAsync(backoff.Next()).ConfigureAwait(false);
+                await wake.WaitAsync(backoff.Next());
             }
             catch (InvalidStoreRequestException e)
             {
@@ -68,7 +69,7 @@ internal sealed class SessionFactory(
                 Denial = e as PermissionDeniedException;
                 if (Denial is not null)
                     OnDenied?.Invoke();
-                await wake.WaitAsync(ForeignValuePause).ConfigureAwait(false);
+                await wake.WaitAsync(ForeignValuePause);
             }
         }
 
@@ -92,7 +93,7 @@ internal sealed class SessionFactory(
                 return null;
             try
             {
-                return (sentAt, await store.GrantLeaseAsync(lease, timeToLive).ConfigureAwait(false));
+                return (sentAt, await store.GrantLeaseAsync(lease, timeToLive));
             }
             catch (LeaseExistsException)
             {
@@ -102,7 +103,7 @@ internal sealed class SessionFactory(
             {
                 maybeGranted |= e is OutcomeUnknownException;
                 retryUntil = sentAt + loop.Time.ToTimestamp(options.TimeToLive / 2);
-                await wake.WaitAsync(backoff.Next()).ConfigureAwait(false);
+                await wake.WaitAsync(backoff.Next());
             }
         }
 
@@ -126,9 +127,14 @@ internal sealed class SessionFactory(
         );
         try
         {
-            TransactionResult? result = await StoreRetry
-                .CommitAsync(store, transaction, retryUntil, IsWanted, wake, StoreRetry.ThrowDenial)
-                .ConfigureAwait(false);
+            TransactionResult? result = await StoreRetry.CommitAsync(
+                store,
+                transaction,
+                retryUntil,
+                IsWanted,
+                wake,
+                StoreRetry.ThrowDenial
+            );
             if (result is null)
                 return null;
             // Another node may have chosen the same random id while the outcome of this grant was unknown.
@@ -160,7 +166,7 @@ internal sealed class SessionFactory(
         catch (ForeignValueException e)
         {
             SessionLogMessages.NoTokenBase(log, e.Message);
-            await wake.WaitAsync(ForeignValuePause).ConfigureAwait(false);
+            await wake.WaitAsync(ForeignValuePause);
             return null;
         }
 

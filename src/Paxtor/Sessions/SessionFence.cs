@@ -17,6 +17,7 @@ namespace Paxtor.Sessions;
 /// <para>One rewrite serves all callers that wait. It compares the fence that they used, so none of their copies can
 /// commit after it. Copies of the rewrite compare the same fence, so only one of them ever commits.</para>
 /// </remarks>
+[OnLoop]
 internal sealed class SessionFence
 {
     private readonly EventLoop loop;
@@ -61,11 +62,11 @@ internal sealed class SessionFence
         long used = Value;
         try
         {
-            return Judge(await admitting.CommitAsync(transaction).ConfigureAwait(false), used);
+            return Judge(await admitting.CommitAsync(transaction), used);
         }
         catch (StoreException e) when (e is not InvalidStoreRequestException)
         {
-            return new FencedResult(await JudgeAsync(e, used).ConfigureAwait(false));
+            return new FencedResult(await JudgeAsync(e, used));
         }
     }
 
@@ -91,9 +92,7 @@ internal sealed class SessionFence
             case NoQuorumException:
                 return FencedOutcome.NoQuorum;
             case OutcomeUnknownException:
-                return await AdvanceAsync(used).ConfigureAwait(false)
-                    ? FencedOutcome.Settled
-                    : FencedOutcome.SessionOver;
+                return await AdvanceAsync(used) ? FencedOutcome.Settled : FencedOutcome.SessionOver;
             case LeaseNotFoundException:
                 OnKeyRemoved?.Invoke(session);
                 return FencedOutcome.SessionOver;
@@ -163,7 +162,7 @@ internal sealed class SessionFence
                     [Operation.Put(session.Key, value, session.Lease)],
                     [Operation.Get(session.Key)]
                 );
-                TransactionResult result = await store.CommitAsync(rewrite).ConfigureAwait(false);
+                TransactionResult result = await store.CommitAsync(rewrite);
                 if (result.Succeeded)
                 {
                     Rewrites++;
@@ -183,12 +182,12 @@ internal sealed class SessionFence
             }
             catch (StoreException e) when (StoreErrors.MayPass(e))
             {
-                await wake.WaitAsync(backoff.Next()).ConfigureAwait(false);
+                await wake.WaitAsync(backoff.Next());
             }
 
             NotifyAdvanced();
             if (waiting.Count > 0 && session.IsLost)
-                await wake.WaitAsync().ConfigureAwait(false);
+                await wake.WaitAsync();
         }
 
         rewriting = false;

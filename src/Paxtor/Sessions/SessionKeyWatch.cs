@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 using Paxtor.Store;
 
@@ -9,6 +10,7 @@ namespace Paxtor.Sessions;
 /// next renewal. One watch serves all lock entries and name claims of the session, because they are attached to the
 /// same lease.
 /// </summary>
+[OnLoop]
 internal sealed class SessionKeyWatch : IWatchObserver, IDisposable
 {
     private readonly ICoordinationStore store;
@@ -59,10 +61,14 @@ internal sealed class SessionKeyWatch : IWatchObserver, IDisposable
     {
         // The store refuses watches beyond its limit. Then the key is read at intervals.
         if (isRefused)
-            await timer.WaitAsync(refusals.Next()).ConfigureAwait(false);
-        TransactionResult? result = await StoreRetry
-            .CommitAsync(store, Transaction.Of(Operation.Get(session.Key)), this, static w => !w.disposed, timer)
-            .ConfigureAwait(false);
+            await timer.WaitAsync(refusals.Next());
+        TransactionResult? result = await StoreRetry.CommitAsync(
+            store,
+            Transaction.Of(Operation.Get(session.Key)),
+            this,
+            static w => !w.disposed,
+            timer
+        );
         if (disposed || result is null)
             return;
         if (session.IsRemoved(result.Results[0].First))

@@ -9,8 +9,9 @@ namespace Paxtor.Sessions;
 
 /// <summary>
 /// Keeps a session for a node: establishes it and renews it. When the session is lost, it notifies all its resources,
-/// revokes the lease and establishes the next session. On the loop.
+/// revokes the lease and establishes the next session.
 /// </summary>
+[OnLoop]
 internal sealed class SessionManager
 {
     /// <summary>
@@ -150,10 +151,10 @@ internal sealed class SessionManager
     {
         LoopCompletion<bool> notified = new(loop);
         watchdog.Lose(resource, options.TimeToLive / 2, () => loop.Post(static n => n.TrySetResult(true), notified));
-        await notified.Task.ConfigureAwait(false);
+        await notified.Task;
         LoopAutoResetEvent timer = new(loop);
         while (resource.MustEndNode && !session.IsLost)
-            await timer.WaitAsync(StragglerPause).ConfigureAwait(false);
+            await timer.WaitAsync(StragglerPause);
     }
 
     /// <summary>
@@ -170,13 +171,13 @@ internal sealed class SessionManager
         factory.Close();
         wake.Set();
         if (started)
-            await ended.Task.ConfigureAwait(false);
+            await ended.Task;
         quorumRegistration.Dispose();
     }
 
     private async ValueTask RunAsync()
     {
-        while (await factory.EstablishAsync().ConfigureAwait(false) is { } session)
+        while (await factory.EstablishAsync() is { } session)
         {
             session.OnNotified = Notified;
             session.OnUsed = OnUsed;
@@ -187,10 +188,10 @@ internal sealed class SessionManager
             SessionLogMessages.Established(log, session.Lease, session.TimeToLive);
             OnEstablished?.Invoke(session);
             LoopTasks.Run(loop, PublishAsync(session));
-            await RenewAsync(session).ConfigureAwait(false);
+            await RenewAsync(session);
             // A node that leaves does not wait for the crash delay of a session that it has just lost.
             if (closing && (session.Loss == SessionLoss.Closed || options.CrashDelay == TimeSpan.Zero))
-                await RevokeAsync(session, isLast: true).ConfigureAwait(false);
+                await RevokeAsync(session, isLast: true);
             else
                 LoopTasks.Run(loop, RevokeAsync(session, isLast: false));
         }
@@ -210,7 +211,7 @@ internal sealed class SessionManager
         while (
             session.Value == value
             && session.StoredValue != value
-            && await session.Fence.AdvanceAsync(session.Fence.Value).ConfigureAwait(false)
+            && await session.Fence.AdvanceAsync(session.Fence.Value)
         ) { }
     }
 
@@ -239,7 +240,7 @@ internal sealed class SessionManager
             if (closing)
                 watchdog.Lose(session, SessionLoss.Closed);
             TimeSpan wait = session.IsLost ? interval : renewals.SendIfDue();
-            await wake.WaitAsync(wait).ConfigureAwait(false);
+            await wake.WaitAsync(wait);
         }
     }
 
@@ -250,7 +251,7 @@ internal sealed class SessionManager
     private async ValueTask RevokeAsync(Session session, bool isLast)
     {
         LoopAutoResetEvent timer = new(loop);
-        if (await LetStopAsync(session, timer).ConfigureAwait(false) is { } straggler)
+        if (await LetStopAsync(session, timer) is { } straggler)
         {
             SessionLogMessages.NotReleased(log, straggler, session.Lease);
             return;
@@ -258,18 +259,16 @@ internal sealed class SessionManager
 
         // Owners that were interrupted may have left requests at their resources, as after a crash.
         if (options.CrashDelay > TimeSpan.Zero && session.Loss != SessionLoss.Closed && session.LostResources is not [])
-            await timer.WaitAsync(options.CrashDelay).ConfigureAwait(false);
+            await timer.WaitAsync(options.CrashDelay);
         if (AnnouncesLeave && session.Loss == SessionLoss.Closed && store.HasQuorum)
-            await AnnounceLeaveAsync(session).ConfigureAwait(false);
+            await AnnounceLeaveAsync(session);
         long retryUntil = loop.Time.GetTimestamp() + loop.Time.ToTimestamp(session.TimeToLive);
         RevocationOutcome outcome;
         try
         {
-            outcome = await LeaseRevocation
-                .TryAsync(store, session.Lease, timer, () =>
-                    !closing || (isLast && loop.Time.GetTimestamp() < retryUntil)
-                )
-                .ConfigureAwait(false);
+            outcome = await LeaseRevocation.TryAsync(store, session.Lease, timer, () =>
+                !closing || (isLast && loop.Time.GetTimestamp() < retryUntil)
+            );
         }
         catch (PermissionDeniedException)
         {
@@ -287,9 +286,7 @@ internal sealed class SessionManager
         byte[] value = (record with { IsLeaving = true }).Encode();
         try
         {
-            await store
-                .CommitAsync(Transaction.Of(Operation.Put(session.Key, value, session.Lease)))
-                .ConfigureAwait(false);
+            await store.CommitAsync(Transaction.Of(Operation.Put(session.Key, value, session.Lease)));
         }
         catch (StoreException)
         {
@@ -337,7 +334,7 @@ internal sealed class SessionManager
                 SessionLogMessages.NotInterrupted(log, e.Message);
             }
 
-            await timer.WaitAsync(session.GraceTicks > 0 ? GracePause : StragglerPause).ConfigureAwait(false);
+            await timer.WaitAsync(session.GraceTicks > 0 ? GracePause : StragglerPause);
         }
 
         return null;
@@ -370,7 +367,7 @@ internal sealed class SessionManager
         {
             try
             {
-                TimeSpan timeToLive = await manager.store.KeepAliveAsync(session.Lease).ConfigureAwait(false);
+                TimeSpan timeToLive = await manager.store.KeepAliveAsync(session.Lease);
                 session.Renewed(sentAt, timeToLive);
                 SessionMetrics.Renewed(manager.loop.Time.GetElapsedTime(sentAt).TotalSeconds);
                 backoff = new RetryBackoff(manager.loop.Random);

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 
 namespace Paxtor.Sessions;
 
@@ -16,8 +17,9 @@ internal sealed record TokenState(long Base, long Revision)
 
     /// <summary>Reads the state. Linearizable.</summary>
     /// <exception cref="NoQuorumException">There is no quorum.</exception>
+    [OnLoop]
     public static async ValueTask<TokenState> ReadAsync(ICoordinationStore store) =>
-        (await ReadStateAsync(store).ConfigureAwait(false)).State;
+        (await ReadStateAsync(store)).State;
 
     /// <summary>
     /// Raises the base, if necessary, so that every later token is greater than a number. The base becomes a
@@ -35,41 +37,39 @@ internal sealed record TokenState(long Base, long Revision)
     /// <exception cref="OutcomeUnknownException">
     /// The base may have been raised. It does no harm to repeat the call.
     /// </exception>
+    [OnLoop]
     public static async ValueTask<(TokenState State, bool Raised)> RaiseAsync(ICoordinationStore store, long above)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(above);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(above, MaxAbove);
         while (true)
         {
-            (TokenState state, long modified) = await ReadStateAsync(store).ConfigureAwait(false);
+            (TokenState state, long modified) = await ReadStateAsync(store);
             if (state.Highest >= above)
                 return (state, false);
             byte[] value = new byte[sizeof(long)];
             // Revisions of PostgreSQL begin near 2^48. On top of that number, 40 moves would take tokens beyond 2^53.
             long steps = (above / WellKnownKeys.TokenBaseStep) + 1 - (state.Revision / WellKnownKeys.TokenBaseStep);
             BinaryPrimitives.WriteInt64BigEndian(value, checked(steps * WellKnownKeys.TokenBaseStep));
-            TransactionResult result = await store
-                .CommitAsync(
-                    new Transaction(
-                        [Compare.ModIs(WellKnownKeys.TokenBase, modified)],
-                        [
-                            Operation.Put(WellKnownKeys.TokenBase, value),
-                            Operation.Delete(KeyRange.Prefix(SessionRecord.Prefix)),
-                        ],
-                        []
-                    )
+            TransactionResult result = await store.CommitAsync(
+                new Transaction(
+                    [Compare.ModIs(WellKnownKeys.TokenBase, modified)],
+                    [
+                        Operation.Put(WellKnownKeys.TokenBase, value),
+                        Operation.Delete(KeyRange.Prefix(SessionRecord.Prefix)),
+                    ],
+                    []
                 )
-                .ConfigureAwait(false);
+            );
             if (result.Succeeded)
-                return (await ReadAsync(store).ConfigureAwait(false), true);
+                return (await ReadAsync(store), true);
         }
     }
 
+    [OnLoop]
     private static async ValueTask<(TokenState State, long Modified)> ReadStateAsync(ICoordinationStore store)
     {
-        TransactionResult result = await store
-            .CommitAsync(Transaction.Of(Operation.Get(WellKnownKeys.TokenBase)))
-            .ConfigureAwait(false);
+        TransactionResult result = await store.CommitAsync(Transaction.Of(Operation.Get(WellKnownKeys.TokenBase)));
         KeyValue? key = result.Results[0].First;
         return (new TokenState(SessionFactory.TokenBaseOf(key), result.Revision), key?.ModRevision ?? 0);
     }

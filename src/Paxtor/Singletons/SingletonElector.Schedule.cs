@@ -48,16 +48,15 @@ internal sealed partial class SingletonElector
         RunRecord? last = LastRun();
         // A copy is saved even without a change. That the record exists tells operators that their orders are heeded.
         if (
-            !await journal.RefreshAsync(Owns).ConfigureAwait(false)
+            !await journal.RefreshAsync(Owns)
             || !await ChangeAsync(hold, j =>
-                    journal.IsStored ? j.WithoutRunning(last) : j.WithoutRunning(last) with { }
-                )
-                .ConfigureAwait(false)
+                journal.IsStored ? j.WithoutRunning(last) : j.WithoutRunning(last) with { }
+            )
         )
             return TimeSpan.Zero;
         plan.DelayedSince = JobRules.DelayedSince(journal.Record, locks.Loop.Time.GetUtcNow());
         (bool isOver, bool isPaused) = (false, false);
-        while (Owns() && await journal.RefreshAsync(Owns).ConfigureAwait(false))
+        while (Owns() && await journal.RefreshAsync(Owns))
         {
             DateTimeOffset now = JobRecord.Cut(locks.Loop.Time.GetUtcNow());
             JobRecord job = journal.Record;
@@ -65,7 +64,7 @@ internal sealed partial class SingletonElector
                 LogPause(isPaused = job.IsPaused);
             if (TryPrepare(hold, writer, ref last, now, out ValueTask<bool> preparation))
             {
-                if (!await preparation.ConfigureAwait(false))
+                if (!await preparation)
                     break;
                 last = LastRun();
                 continue;
@@ -79,14 +78,14 @@ internal sealed partial class SingletonElector
             (JobAttempt Attempt, DateTimeOffset At)? next = JobRules.Next(job, last, due, now);
             if (next is not { } ready || ready.At > now)
             {
-                await WaitAsync(hold, last, due, next, now).ConfigureAwait(false);
+                await WaitAsync(hold, last, due, next, now);
                 continue;
             }
 
             // Before the attempt is recorded, so that passing it on costs no retry.
-            if (!await CanStartAsync().ConfigureAwait(false) || !Owns())
+            if (!await CanStartAsync() || !Owns())
                 break;
-            if (await RunAttemptAsync(hold, writer, last, ready.Attempt, now).ConfigureAwait(false) is { } pause)
+            if (await RunAttemptAsync(hold, writer, last, ready.Attempt, now) is { } pause)
                 return pause;
             last = LastRun();
         }
@@ -160,13 +159,12 @@ internal sealed partial class SingletonElector
     )
     {
         bool isSaved = await ChangeAsync(hold, job =>
-            {
-                if (!first.IsNew(job, hold.Pid.Node))
-                    return job;
-                job = job with { Starts = (job.Starts.Count + 1, first.Build) };
-                return isDue || job.IsPaused ? job : job.WithRequest(ScheduledJobTrigger.Startup, now, last);
-            })
-            .ConfigureAwait(false);
+        {
+            if (!first.IsNew(job, hold.Pid.Node))
+                return job;
+            job = job with { Starts = (job.Starts.Count + 1, first.Build) };
+            return isDue || job.IsPaused ? job : job.WithRequest(ScheduledJobTrigger.Startup, now, last);
+        });
         if (isSaved)
             start = null;
         return isSaved;
@@ -180,8 +178,8 @@ internal sealed partial class SingletonElector
     private async ValueTask<bool> GiveUpAsync(LockHold hold, StateWriter writer, JobAttempt attempt, RunRecord? closed)
     {
         if (
-            !await ChangeAsync(hold, j => rules.GiveUp(j, attempt)).ConfigureAwait(false)
-            || (closed is not null && !await RecordAsync(hold, writer, closed).ConfigureAwait(false))
+            !await ChangeAsync(hold, j => rules.GiveUp(j, attempt))
+            || (closed is not null && !await RecordAsync(hold, writer, closed))
         )
             return false;
         if (rules.IsExhausted(attempt) && !journal.Record.IsCancelled(attempt))
@@ -237,15 +235,14 @@ internal sealed partial class SingletonElector
         JobRecord chosenFrom = journal.Record;
         bool isBegun = false;
         bool isSaved = await ChangeAsync(hold, j =>
-                (isBegun = ReferenceEquals(j, chosenFrom)) ? rules.Begin(j, attempt, hold.Pid.Node, now) : j
-            )
-            .ConfigureAwait(false);
+            (isBegun = ReferenceEquals(j, chosenFrom)) ? rules.Begin(j, attempt, hold.Pid.Node, now) : j
+        );
         if (!isSaved || !isBegun)
             return isSaved ? null : TimeSpan.Zero;
         bool isScheduled = attempt.Trigger == ScheduledJobTrigger.Schedule;
         plan!.DelayedSince = isScheduled ? null : plan.DelayedSince ?? now;
         RunRecord run = last with { Due = attempt.Due, Begun = now, Ended = null };
-        if (isScheduled && !await RecordAsync(hold, writer, run).ConfigureAwait(false))
+        if (isScheduled && !await RecordAsync(hold, writer, run))
             return TimeSpan.Zero;
 
         DateTimeOffset? following = (isScheduled ? run : last).Following;
@@ -258,27 +255,21 @@ internal sealed partial class SingletonElector
         );
         Publish(status with { Failure = JobRules.Failure(journal.Record, last) });
         SingletonMetrics.Delayed(registration, now - attempt.Due);
-        TenureEnd end = monitor.Judge(await RunWorkAsync(hold, writer, monitor).ConfigureAwait(false));
+        TenureEnd end = monitor.Judge(await RunWorkAsync(hold, writer, monitor));
         TimeSpan took = monitor.Age;
         (TenureEndKind kind, Exception? error) = end;
         SingletonMetrics.Ran(registration, took, kind);
         now = JobRecord.Cut(locks.Loop.Time.GetUtcNow());
         JobAttempt? after = rules.After(journal.Record, attempt, kind, stopping, now);
         TimeSpan? pause = ReportEnd(hold, attempt, end, after?.RetryAt - now, took);
-        if (
-            after is null
-            && isScheduled
-            && !await RecordAsync(hold, writer, run with { Ended = now }).ConfigureAwait(false)
-        )
+        if (after is null && isScheduled && !await RecordAsync(hold, writer, run with { Ended = now }))
             return TimeSpan.Zero;
         // Also while the node stops, or a requested run that has completed would be repeated.
-        isSaved = await journal
-            .ChangeAsync(
-                hold,
-                j => rules.End(j.WithStop(monitor.Reason), attempt, after, took, error),
-                () => hold.IsHeld
-            )
-            .ConfigureAwait(false);
+        isSaved = await journal.ChangeAsync(
+            hold,
+            j => rules.End(j.WithStop(monitor.Reason), attempt, after, took, error),
+            () => hold.IsHeld
+        );
         return isSaved ? pause : TimeSpan.Zero;
     }
 
@@ -330,14 +321,12 @@ internal sealed partial class SingletonElector
         {
             try
             {
-                start = await JobStart
-                    .ReadAsync(locks.Store, registration, () => !stopping, wake)
-                    .ConfigureAwait(false);
+                start = await JobStart.ReadAsync(locks.Store, registration, () => !stopping, wake);
             }
             catch (Exception e) when (e is ForeignValueException or InvalidStoreRequestException)
             {
                 SingletonLogMessages.NotAsked(log, e, registration.Key, registration.Service.Name);
-                await PauseAsync(registration.Options.MaxBackOff).ConfigureAwait(false);
+                await PauseAsync(registration.Options.MaxBackOff);
             }
         }
     }
@@ -351,15 +340,13 @@ internal sealed partial class SingletonElector
     private async ValueTask<StateWriter?> OpenRecordAsync(LockHold hold)
     {
         StoreKey key = StateKeys.OfSingleton(registration.Key);
-        TransactionResult? read = await StoreRetry
-            .CommitAsync(
-                locks.Store,
-                Transaction.Of(Operation.Get(key)),
-                (Elector: this, Hold: hold),
-                static s => !s.Elector.stopping && s.Hold.IsHeld,
-                wake
-            )
-            .ConfigureAwait(false);
+        TransactionResult? read = await StoreRetry.CommitAsync(
+            locks.Store,
+            Transaction.Of(Operation.Get(key)),
+            (Elector: this, Hold: hold),
+            static s => !s.Elector.stopping && s.Hold.IsHeld,
+            wake
+        );
         if (read is null)
             return null;
         StateWriter writer = new(locks.Store, key, hold.Fence, hold.Token, read.Results[0].First);
@@ -382,9 +369,13 @@ internal sealed partial class SingletonElector
         string? problem = null;
         while (hold.IsHeld)
         {
-            SaveResult result = await writer
-                .SaveAsync(r => r with { Class = registration.Service.Name, Run = encoded })
-                .ConfigureAwait(false);
+            SaveResult result = await writer.SaveAsync(r =>
+                r with
+                {
+                    Class = registration.Service.Name,
+                    Run = encoded,
+                }
+            );
             if (result.Outcome == SaveOutcome.Saved)
                 return true;
             if (problem is null)
@@ -398,7 +389,7 @@ internal sealed partial class SingletonElector
             // What a node that stops must still record is only that a run has returned, and not for ever.
             if (stopping && (run.Ended is null || result.Outcome != SaveOutcome.NoQuorum))
                 return false;
-            await wake.WaitAsync(SavePause).ConfigureAwait(false);
+            await wake.WaitAsync(SavePause);
         }
 
         return false;

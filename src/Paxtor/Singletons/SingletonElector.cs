@@ -10,13 +10,14 @@ namespace Paxtor.Hosting;
 
 /// <summary>
 /// Takes part in the election of the node that runs a singleton. It tries to acquire the ownership again and again, and
-/// runs the work while this node has it. On the loop, except where noted.
+/// runs the work while this node has it.
 /// </summary>
 /// <remarks>
 /// The ownership is released only when none of the work runs any more. With <see cref="OnLost.FailFast"/>, work that
 /// does not end in time after a loss ends its node. The lock and the session's watchdog ensure that, and need neither
 /// this loop nor the thread pool.
 /// </remarks>
+[OnLoop]
 internal sealed partial class SingletonElector
 {
     private readonly LockService locks;
@@ -68,22 +69,22 @@ internal sealed partial class SingletonElector
     public async ValueTask RunAsync()
     {
         if (registration.Options.RunAtStart)
-            await ReadStartAsync().ConfigureAwait(false);
-        while (!stopping && await AcquireAsync().ConfigureAwait(false) is { } hold)
+            await ReadStartAsync();
+        while (!stopping && await AcquireAsync() is { } hold)
         {
             TimeSpan pause = TimeSpan.Zero;
             if (!stopping)
-                pause = await RunTenureAsync(hold).ConfigureAwait(false);
+                pause = await RunTenureAsync(hold);
             SingletonMetrics.DueAt(registration, null);
             journal.Close();
             Publish(status with { Failure = null, IsPaused = false });
             hold.WaiveFailFast();
-            await hold.ReleaseAsync().ConfigureAwait(false);
-            await PauseAsync(pause).ConfigureAwait(false);
+            await hold.ReleaseAsync();
+            await PauseAsync(pause);
             if (Starvation is { IsStarved: true } pool)
             {
                 Report(SingletonPhase.Waiting);
-                await pool.ProbeAsync(() => stopping).ConfigureAwait(false);
+                await pool.ProbeAsync(() => stopping);
                 lastResortUntil = Loop.Time.GetTimestamp() + Loop.Time.ToTimestamp(pool.Limit * ++passes);
             }
         }
@@ -115,12 +116,12 @@ internal sealed partial class SingletonElector
             try
             {
                 request = locks.Request(null, registration.Key, asks);
-                return (LockHold)(await request.Task.ConfigureAwait(false)).Handle!;
+                return (LockHold)(await request.Task).Handle!;
             }
             catch (PaxtorException e)
             {
                 SingletonLogMessages.NotAsked(log, e, registration.Key, registration.Service.Name);
-                await PauseAsync(registration.Options.MaxBackOff).ConfigureAwait(false);
+                await PauseAsync(registration.Options.MaxBackOff);
             }
             catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
             {
@@ -147,11 +148,11 @@ internal sealed partial class SingletonElector
         {
             try
             {
-                writer = await OpenRecordAsync(hold).ConfigureAwait(false);
+                writer = await OpenRecordAsync(hold);
                 if (writer is null)
                     return TimeSpan.Zero;
                 if (registration.Schedule is { } schedule)
-                    return await RunOnScheduleAsync(hold, schedule, writer).ConfigureAwait(false);
+                    return await RunOnScheduleAsync(hold, schedule, writer);
             }
             catch (Exception e) when (e is ForeignValueException or ContractException)
             {
@@ -159,13 +160,13 @@ internal sealed partial class SingletonElector
             }
         }
 
-        if (!await CanStartAsync().ConfigureAwait(false))
+        if (!await CanStartAsync())
             return TimeSpan.Zero;
-        TenureEnd end = await RunWorkAsync(hold, writer, null).ConfigureAwait(false);
+        TenureEnd end = await RunWorkAsync(hold, writer, null);
         if (end.Kind != TenureEndKind.Completed)
             return NotCompleted(hold, end);
         backoff.Reset();
-        return await CompletedAsync(hold).ConfigureAwait(false);
+        return await CompletedAsync(hold);
     }
 
     /// <summary>Returns whether the thread pool would start the work. If not, the ownership must pass on.</summary>
@@ -173,7 +174,7 @@ internal sealed partial class SingletonElector
     {
         if (Starvation is not { } pool || (pool.IsStarved && Loop.Time.GetTimestamp() < lastResortUntil))
             return true;
-        if (await pool.ProbeAsync(static () => true).ConfigureAwait(false))
+        if (await pool.ProbeAsync(static () => true))
             return true;
         SingletonLogMessages.PassedOn(log, registration.Key, registration.Service.Name);
         return false;
@@ -212,10 +213,9 @@ internal sealed partial class SingletonElector
         work.Begin(tenure, end => WorkEnded(hold, end));
         Publish(status with { Run = run });
         if (run is not null)
-            await run.WatchAsync(hold, journal, wake, () => ended is null && !hasStoppedWork && hold.IsHeld)
-                .ConfigureAwait(false);
+            await run.WatchAsync(hold, journal, wake, () => ended is null && !hasStoppedWork && hold.IsHeld);
         while (ended is null)
-            await wake.WaitAsync().ConfigureAwait(false);
+            await wake.WaitAsync();
         Publish(status with { Run = null });
         return ended.Value;
     }
@@ -276,7 +276,7 @@ internal sealed partial class SingletonElector
             this
         );
         while (!stopping && hold.IsHeld)
-            await wake.WaitAsync().ConfigureAwait(false);
+            await wake.WaitAsync();
         lost.Unregister();
         return TimeSpan.Zero;
     }
@@ -311,7 +311,7 @@ internal sealed partial class SingletonElector
     {
         long until = locks.Loop.Time.GetTimestamp() + locks.Loop.Time.ToTimestamp(pause);
         while (!stopping && locks.Loop.Time.GetTimestamp() < until)
-            await wake.WaitAsync(locks.Loop.Time.Until(until)).ConfigureAwait(false);
+            await wake.WaitAsync(locks.Loop.Time.Until(until));
     }
 
     private void Report(SingletonPhase phase, long token = 0) =>

@@ -6,7 +6,7 @@ using Paxtor.Store;
 
 namespace Paxtor.State;
 
-/// <summary>Writes the record of one owner: a named process, or a cluster singleton. On the loop.</summary>
+/// <summary>Writes the record of one owner: a named process, or a cluster singleton.</summary>
 /// <remarks>
 /// <para>Each save compares the fence of the owner in the same transaction. So a save of an earlier owner is refused
 /// from the moment the next one has started, whatever the clocks say.</para>
@@ -21,6 +21,7 @@ namespace Paxtor.State;
 /// <param name="token">The fencing token of the owner.</param>
 /// <param name="found">The record as it was read after the owner had its fence; null for none.</param>
 /// <param name="name">The name that reminders wake. The default value for a singleton, which has none.</param>
+[OnLoop]
 internal sealed class StateWriter(
     ICoordinationStore store,
     StoreKey key,
@@ -51,7 +52,7 @@ internal sealed class StateWriter(
     /// <returns>Whether the store has the record, although nothing in it is needed any more.</returns>
     public async ValueTask<bool> CloseAsync()
     {
-        await SaveAsync(static record => record).ConfigureAwait(false);
+        await SaveAsync(static record => record);
         bool isLeftEmpty = revision != 0 && Record.IsEmpty && !isOver;
         isOver = true;
         return isLeftEmpty;
@@ -74,7 +75,7 @@ internal sealed class StateWriter(
         {
             LoopCompletion<bool> turn = new(loop);
             waiting.Enqueue(turn);
-            await turn.Task.ConfigureAwait(false);
+            await turn.Task;
         }
 
         isSaving = true;
@@ -89,7 +90,7 @@ internal sealed class StateWriter(
                 return SaveOutcome.Saved;
             }
 
-            return await SaveAsync(next with { Token = token, Number = Record.Number + 1 }).ConfigureAwait(false);
+            return await SaveAsync(next with { Token = token, Number = Record.Number + 1 });
         }
         finally
         {
@@ -119,7 +120,7 @@ internal sealed class StateWriter(
         {
             try
             {
-                TransactionResult result = await store.CommitAsync(save).ConfigureAwait(false);
+                TransactionResult result = await store.CommitAsync(save);
                 KeyValue? stored = result.Succeeded ? null : result.Results[0].First;
                 if (result.Succeeded || (unknown is not null && IsMine(stored, next)))
                 {
@@ -157,7 +158,7 @@ internal sealed class StateWriter(
             }
 
             timer ??= new LoopAutoResetEvent(loop);
-            await timer.WaitAsync(backoff.Next()).ConfigureAwait(false);
+            await timer.WaitAsync(backoff.Next());
         }
     }
 

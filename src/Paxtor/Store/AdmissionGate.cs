@@ -1,15 +1,17 @@
+using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 
 namespace Paxtor.Store;
 
 /// <summary>
 /// Admits new work in the order of asking, before it makes its transactions. It may use half of the window of an
-/// <see cref="AdmittingStore"/>, so a burst of acquisitions does not hold up releases and saves. On the loop.
+/// <see cref="AdmittingStore"/>, so a burst of acquisitions does not hold up releases and saves.
 /// </summary>
 /// <remarks>
 /// Work that queues here can be cancelled without a trace in the store. It has not read the session's fence yet either.
 /// In the queue of the store, one rewrite of the fence would make the whole burst fail and begin again.
 /// </remarks>
+[OnLoop]
 internal sealed class AdmissionGate(AdmittingStore store)
 {
     private readonly LinkedList<LoopAutoResetEvent> queue = new();
@@ -39,7 +41,7 @@ internal sealed class AdmissionGate(AdmittingStore store)
         LinkedListNode<LoopAutoResetEvent> place = queue.AddLast(wake);
         store.QueuedAboveChanged(1);
         while (place.List is not null && isWanted(state))
-            await wake.WaitAsync().ConfigureAwait(false);
+            await wake.WaitAsync();
         store.QueuedAboveChanged(-1);
         if (place.List is not null)
         {

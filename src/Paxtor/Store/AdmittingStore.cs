@@ -8,7 +8,7 @@ namespace Paxtor.Store;
 /// <summary>
 /// Admission control for the transactions of locks, names and states. The engine gets only as many at once as it
 /// answers well within its request time-out. The others queue here in order, and no time-out runs for them while there
-/// is a quorum. On the loop.
+/// is a quorum.
 /// </summary>
 /// <remarks>
 /// <para>Counter-example without it: 90,000 transactions are sent at once. Most time out with an unknown outcome, and
@@ -16,6 +16,7 @@ namespace Paxtor.Store;
 /// </para>
 /// <para>The session uses the engine directly, so its renewals and the rewrite of its fence never queue.</para>
 /// </remarks>
+[OnLoop]
 internal sealed partial class AdmittingStore : ICoordinationStore
 {
     /// <summary>The window with which a burst begins. 256 callers that acquire and release never queue.</summary>

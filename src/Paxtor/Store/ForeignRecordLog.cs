@@ -5,9 +5,8 @@ using Paxtor.Foundation.Time;
 
 namespace Paxtor.Store;
 
-/// <summary>
-/// Logs records of the store that cannot be read and are skipped. At most one line in 10 s. On the loop.
-/// </summary>
+/// <summary>Logs records of the store that cannot be read and are skipped. At most one line in 10 s.</summary>
+[OnLoop]
 internal sealed partial class ForeignRecordLog(EventLoop loop, ILogger log) : IForeignRecords
 {
     private static readonly TimeSpan LineInterval = TimeSpan.FromSeconds(10);

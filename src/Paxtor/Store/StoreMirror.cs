@@ -1,11 +1,12 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 
 namespace Paxtor.Store;
 
 /// <summary>
 /// Reports the keys with a prefix, and all their changes: reads them page by page, then watches them. When the watch
-/// ends, it reads all keys again. On the loop.
+/// ends, it reads all keys again.
 /// </summary>
 /// <remarks>
 /// The watch begins after the revision of the first page, so that no change is missed. Later pages may be newer than
@@ -16,6 +17,7 @@ namespace Paxtor.Store;
 /// <param name="foreign">Logs that the keys cannot be read.</param>
 /// <param name="onRead">Called with all keys, and the revision of the first page. Other keys are deleted.</param>
 /// <param name="onEvents">Called with the changes after that revision.</param>
+[OnLoop]
 internal sealed class StoreMirror(
     ICoordinationStore store,
     StoreKey prefix,
@@ -71,8 +73,8 @@ internal sealed class StoreMirror(
     /// </summary>
     private async ValueTask ReadLaterAsync()
     {
-        await timer.WaitAsync(refusals.Next()).ConfigureAwait(false);
-        await ReadAsync().ConfigureAwait(false);
+        await timer.WaitAsync(refusals.Next());
+        await ReadAsync();
     }
 
     private async ValueTask ReadAsync()
@@ -82,7 +84,7 @@ internal sealed class StoreMirror(
         {
             try
             {
-                (Dictionary<StoreKey, KeyValue> items, long revision) = await ReadPagesAsync().ConfigureAwait(false);
+                (Dictionary<StoreKey, KeyValue> items, long revision) = await ReadPagesAsync();
                 if (disposed)
                     return;
                 onRead(items, revision);
@@ -96,7 +98,7 @@ internal sealed class StoreMirror(
                 // The engine logs a missing quorum, and a denial.
                 if (!StoreErrors.MayPass(e))
                     foreign.NotRead(prefix, e.Message);
-                await timer.WaitAsync(backoff.Next()).ConfigureAwait(false);
+                await timer.WaitAsync(backoff.Next());
             }
         }
     }
@@ -104,19 +106,19 @@ internal sealed class StoreMirror(
     private async ValueTask<(Dictionary<StoreKey, KeyValue> Items, long Revision)> ReadPagesAsync()
     {
         Dictionary<StoreKey, KeyValue> items = [];
-        StorePage page = await StorePage.ReadAsync(store, KeyRange.Prefix(prefix), PageKeys).ConfigureAwait(false);
+        StorePage page = await StorePage.ReadAsync(store, KeyRange.Prefix(prefix), PageKeys);
         long revision = page.Revision;
         Keep(page.Items);
         if (page.Rest is null)
             return (items, revision);
         while (!disposed && page.Rest is { } rest)
         {
-            page = await StorePage.ReadAsync(store, rest, page.Limit).ConfigureAwait(false);
+            page = await StorePage.ReadAsync(store, rest, page.Limit);
             Keep(page.Items);
         }
 
         if (LastRead is { } last)
-            Keep((await store.CommitAsync(Transaction.Of(last)).ConfigureAwait(false)).Results[0].Items);
+            Keep((await store.CommitAsync(Transaction.Of(last))).Results[0].Items);
         return (items, revision);
 
         void Keep(KeyValue[] read)

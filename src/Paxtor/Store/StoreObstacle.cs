@@ -1,11 +1,13 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 
 namespace Paxtor.Store;
 
 /// <summary>
 /// Says why a store has not carried out a request. That is a missing quorum, unless the engine knows better: a full
-/// etcd has a quorum, and rejects writes. On the loop.
+/// etcd has a quorum, and rejects writes.
 /// </summary>
+[OnLoop]
 internal static class StoreObstacle
 {
     /// <summary>The key of <see cref="Reason"/> in the data of a time-out. It also marks a rejection.</summary>

@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 
 namespace Paxtor.Store;
 
@@ -24,6 +25,7 @@ internal readonly record struct StorePage(
     /// <param name="limit">The most keys to read.</param>
     /// <param name="omitValuesOver">Longer values may be returned empty; 0 for all values.</param>
     /// <exception cref="NoQuorumException">There is no quorum.</exception>
+    [OnLoop]
     public static async ValueTask<StorePage> ReadAsync(
         ICoordinationStore store,
         KeyRange range,
@@ -35,18 +37,16 @@ internal readonly record struct StorePage(
         {
             try
             {
-                TransactionResult result = await store
-                    .CommitAsync(
-                        Transaction.Of(
-                            Operation.Get(WellKnownKeys.TokenBase),
-                            Operation.Get(range, SortTarget.Key, limit: limit) with
-                            {
-                                OmitValuesOver = omitValuesOver,
-                                IgnoresCount = true,
-                            }
-                        )
+                TransactionResult result = await store.CommitAsync(
+                    Transaction.Of(
+                        Operation.Get(WellKnownKeys.TokenBase),
+                        Operation.Get(range, SortTarget.Key, limit: limit) with
+                        {
+                            OmitValuesOver = omitValuesOver,
+                            IgnoresCount = true,
+                        }
                     )
-                    .ConfigureAwait(false);
+                );
                 KeyValue[] items = result.Results[1].Items;
                 KeyRange? rest = items.Length < limit ? null : After(items[^1].Key, range, store.Limits);
                 return new StorePage(result.Revision, result.Results[0].First, items, rest, limit);

@@ -1,10 +1,12 @@
 using System.Runtime.ExceptionServices;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 
 namespace Paxtor.Store;
 
-/// <summary>Repeats transactions until the store answers. On the loop.</summary>
+/// <summary>Repeats transactions until the store answers.</summary>
+[OnLoop]
 internal static class StoreRetry
 {
     /// <summary>Passes a denial to the caller of <see cref="CommitAsync"/>.</summary>
@@ -35,14 +37,14 @@ internal static class StoreRetry
         {
             try
             {
-                return await store.CommitAsync(transaction).ConfigureAwait(false);
+                return await store.CommitAsync(transaction);
             }
             catch (StoreException e) when (StoreErrors.MayPass(e))
             {
                 if (e is PermissionDeniedException denial)
                     onDenied?.Invoke(denial);
                 wake ??= new LoopAutoResetEvent(store.Loop);
-                await wake.WaitAsync(backoff.Next()).ConfigureAwait(false);
+                await wake.WaitAsync(backoff.Next());
             }
         }
 

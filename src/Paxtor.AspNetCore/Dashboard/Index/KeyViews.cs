@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Locks;
 using Paxtor.Names;
 
@@ -182,8 +183,10 @@ internal sealed class KeyViews(PaxtorNode node, TimeProvider time) : IDisposable
             .ConfigureAwait(false);
     }
 
-    private Task<T> ReadAsync<T>(Func<ICoordinationStore, ValueTask<T>> read, CancellationToken cancellationToken) =>
-        node.OnStoreAsync(read).WaitAsync(cancellationToken);
+    private Task<T> ReadAsync<T>(
+        [OnLoop] Func<ICoordinationStore, ValueTask<T>> read,
+        CancellationToken cancellationToken
+    ) => node.OnStoreAsync(read).WaitAsync(cancellationToken);
 
     private Task<Lists> UseAsync()
     {

@@ -195,10 +195,10 @@ internal sealed class LiveIndex : IDisposable
         (StorePage page, long total) = await store
             .Loop.RunOnLoopAsync(async () =>
             {
-                TransactionResult counted = await store
-                    .CommitAsync(Transaction.Of(Operation.Get(keys, countOnly: true)))
-                    .ConfigureAwait(false);
-                StorePage first = await StorePage.ReadAsync(store, keys, pageKeys).ConfigureAwait(false);
+                TransactionResult counted = await store.CommitAsync(
+                    Transaction.Of(Operation.Get(keys, countOnly: true))
+                );
+                StorePage first = await StorePage.ReadAsync(store, keys, pageKeys);
                 // Changes are kept only for some time. So the watch begins before the other pages are read.
                 if (!stopping.IsCancellationRequested)
                     changes.Begin(first.Revision + 1);

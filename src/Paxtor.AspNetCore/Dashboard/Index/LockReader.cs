@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Locks;
 using Paxtor.Sessions;
 
@@ -10,12 +11,13 @@ internal static class LockReader
     /// <summary>The number of queues that are read in one transaction.</summary>
     private const int PartKeys = 100;
 
-    /// <summary>Reads the queues of locks. On the loop.</summary>
+    /// <summary>Reads the queues of locks.</summary>
     /// <param name="store">The store.</param>
     /// <param name="keys">The keys of the locks.</param>
     /// <param name="limit">The number of entries to read of each queue, from its head.</param>
     /// <returns>Each queue, and the number of all its entries: 0 for a lock that has no owner.</returns>
     /// <exception cref="NoQuorumException">There is no quorum.</exception>
+    [OnLoop]
     public static async ValueTask<List<(LockQueue Queue, int Count)>> ReadAsync(
         ICoordinationStore store,
         IReadOnlyCollection<LockKey> keys,
@@ -37,7 +39,7 @@ internal static class LockReader
                             Operation.Get(LockQueueKeys.QueueOf(k), SortTarget.CreateRevision, limit: limit)
                         ),
                     ];
-                    read = await store.CommitAsync(Transaction.Of(queries)).ConfigureAwait(false);
+                    read = await store.CommitAsync(Transaction.Of(queries));
                 }
                 catch (InvalidStoreRequestException e) when (limit > 1 && e is not PermissionDeniedException)
                 {

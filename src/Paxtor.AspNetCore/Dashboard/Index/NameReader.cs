@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Names;
 using Paxtor.Sessions;
 
@@ -10,9 +11,10 @@ internal static class NameReader
     /// <summary>The number of names that are read in one transaction, with two keys each.</summary>
     private const int PartKeys = 60;
 
-    /// <summary>Reads names. On the loop.</summary>
+    /// <summary>Reads names.</summary>
     /// <returns>A row for each name. One that no longer exists has no class.</returns>
     /// <exception cref="NoQuorumException">There is no quorum.</exception>
+    [OnLoop]
     public static async ValueTask<List<NameRow>> ReadAsync(
         ICoordinationStore store,
         IReadOnlyCollection<(LockKey Key, NameRestart Restart)> names
@@ -28,7 +30,7 @@ internal static class NameReader
                     new[] { Operation.Get(NameKeys.Claim(n.Key, n.Restart)), Operation.Get(NameKeys.Spec(n.Key)) }
                 ),
             ];
-            TransactionResult read = await store.CommitAsync(Transaction.Of(queries)).ConfigureAwait(false);
+            TransactionResult read = await store.CommitAsync(Transaction.Of(queries));
             long tokenBase = SessionFactory.TokenBaseOf(read.Results[0].First);
             for (int i = 0; i < part.Length; i++)
             {

@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.State;
 using Paxtor.Store;
 
@@ -41,17 +42,17 @@ internal sealed record StoredActors(string[] Keys, bool IsPartial)
             .ConfigureAwait(false);
     }
 
+    [OnLoop]
     private static async ValueTask<StoredActors> ListAsync(ICoordinationStore store)
     {
-        StorePage page = await StorePage
-            .ReadAsync(store, KeyRange.Prefix(StateKeys.Names), MaxListed)
-            .ConfigureAwait(false);
+        StorePage page = await StorePage.ReadAsync(store, KeyRange.Prefix(StateKeys.Names), MaxListed);
         return new StoredActors(
             [.. page.Items.Select(NameOf).OfType<LockKey>().Select(static k => k.ToString())],
             page.Rest is not null
         );
     }
 
+    [OnLoop]
     private static async ValueTask<StoredActors> SearchAsync(
         ICoordinationStore store,
         string search,
@@ -61,13 +62,13 @@ internal sealed record StoredActors(string[] Keys, bool IsPartial)
         LockKey[] meanings = [.. MeaningsOf(search).Distinct()];
         // A key with its class is always found, because its state may be in another store.
         List<LockKey> found = [.. meanings.Where(static k => KeyText.Parts(k.Encoded) is not null)];
-        await AddStoredAsync(store, meanings, found).ConfigureAwait(false);
+        await AddStoredAsync(store, meanings, found);
         KeyRange all = KeyRange.Prefix(StateKeys.Names);
         KeyRange? rest = all;
         for (int classes = 0; rest is { } range && classes < MaxClasses; classes++)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            StorePage page = await StorePage.ReadAsync(store, range, 1).ConfigureAwait(false);
+            StorePage page = await StorePage.ReadAsync(store, range, 1);
             rest = page.Rest;
             if (page.Items is not [var first] || NameOf(first) is not { } name)
                 continue;
@@ -76,7 +77,7 @@ internal sealed record StoredActors(string[] Keys, bool IsPartial)
             if (KeyText.Parts(name.Encoded) is [var className, _, ..] parts)
             {
                 shared = name.Encoded.Length - parts.Skip(1).Sum(static p => p.Encoded.Length);
-                await AddStoredAsync(store, meanings.Select(k => Join(className, k)), found).ConfigureAwait(false);
+                await AddStoredAsync(store, meanings.Select(k => Join(className, k)), found);
             }
 
             rest = KeyRange.Between(KeyRange.Prefix(StateKeys.Names.Append(name.Encoded[..shared])).End, all.End);
@@ -85,6 +86,7 @@ internal sealed record StoredActors(string[] Keys, bool IsPartial)
         return new StoredActors([.. found.Distinct().Select(static k => k.ToString())], rest is not null);
     }
 
+    [OnLoop]
     private static async ValueTask AddStoredAsync(
         ICoordinationStore store,
         IEnumerable<LockKey> names,
@@ -94,15 +96,11 @@ internal sealed record StoredActors(string[] Keys, bool IsPartial)
         LockKey[] possible = [.. names.Where(k => StateKeys.OfName(k).Length < store.Limits.MaxKeyBytes)];
         if (possible.Length == 0)
             return;
-        TransactionResult read = await store
-            .CommitAsync(
-                Transaction.Of([
-                    .. possible.Select(static k =>
-                        Operation.Get(KeyRange.Single(StateKeys.OfName(k)), countOnly: true)
-                    ),
-                ])
-            )
-            .ConfigureAwait(false);
+        TransactionResult read = await store.CommitAsync(
+            Transaction.Of([
+                .. possible.Select(static k => Operation.Get(KeyRange.Single(StateKeys.OfName(k)), countOnly: true)),
+            ])
+        );
         found.AddRange(possible.Where((_, i) => read.Results[i].Count > 0));
     }
 

@@ -6,7 +6,7 @@ using Paxtor.Processes;
 
 namespace Paxtor.AspNetCore.SignalR;
 
-/// <summary>Connects this node to every other instance of its backplane. On the loop.</summary>
+/// <summary>Connects this node to every other instance of its backplane.</summary>
 /// <remarks>
 /// The member list only finds instances. One that is connected stays an instance even without a session, so neither an
 /// outage of the store nor the expiry of all sessions afterwards interrupts the messages.
@@ -18,6 +18,7 @@ namespace Paxtor.AspNetCore.SignalR;
 /// <param name="drops">Counts what does not reach them.</param>
 /// <param name="joined">Completed when all instances send their messages here, or have had their time.</param>
 /// <param name="log">The log.</param>
+[OnLoop]
 internal sealed class InstanceMesh(
     string name,
     Remoting remoting,
@@ -201,7 +202,7 @@ internal sealed class InstanceMesh(
             TimeSpan left = Loop.Timeouts.Handover - Loop.Time.GetElapsedTime(start);
             if (left <= TimeSpan.Zero)
                 return;
-            await changed.WaitAsync(left).ConfigureAwait(false);
+            await changed.WaitAsync(left);
         }
     }
 }

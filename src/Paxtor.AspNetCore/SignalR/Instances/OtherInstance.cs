@@ -1,11 +1,11 @@
 using Microsoft.Extensions.Logging;
+using Paxtor.Foundation.Loop;
 using Paxtor.Processes;
 
 namespace Paxtor.AspNetCore.SignalR;
 
-/// <summary>
-/// Keeps the connection to one other instance, and reports when messages do not reach it. On the loop.
-/// </summary>
+/// <summary>Keeps the connection to one other instance, and reports when messages do not reach it.</summary>
+[OnLoop]
 internal sealed class OtherInstance(NodeLink link, BackplaneOutbox outbox, DropLog drops, ILogger log)
 {
     /// <summary>

@@ -4,9 +4,9 @@ namespace Paxtor.PostgreSql;
 
 /// <summary>
 /// Sends all waiting requests as one <see cref="Batch"/>. One is in flight at a time, so batches grow with the load.
-/// On the loop.
 /// </summary>
 /// <remarks>Requests complete after <see cref="StoreRoutines.Commit"/>, which explains why they are durable.</remarks>
+[OnLoop]
 internal sealed class BatchSender : IDisposable
 {
     // With these, a batch holds the lock of the cluster for about 50 ms at most.

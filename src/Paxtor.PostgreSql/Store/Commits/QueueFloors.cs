@@ -1,10 +1,11 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 
 namespace Paxtor.PostgreSql;
 
 /// <summary>
 /// Remembers for the locks that this node has released a revision below which their queues have no entries. Reads begin
-/// at that floor, and so pass over the dead entries that an open transaction keeps in the table. On the loop.
+/// at that floor, and so pass over the dead entries that an open transaction keeps in the table.
 /// </summary>
 /// <remarks>
 /// A floor stays true, since new entries get higher revisions, and a server that has lost durable commits ends all
@@ -12,6 +13,7 @@ namespace Paxtor.PostgreSql;
 /// <para>Only a release raises a floor, and never past a live entry. A read of the shared entries, or of the others,
 /// passes over both kinds. So the check that one kind is absent uses no floor: it must stay cheap among many.</para>
 /// </remarks>
+[OnLoop]
 internal sealed class QueueFloors
 {
     /// <summary>With more, all are forgotten, which costs each lock one pair at the full price.</summary>

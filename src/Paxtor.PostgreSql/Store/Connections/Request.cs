@@ -1,8 +1,10 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 
 namespace Paxtor.PostgreSql;
 
-/// <summary>A request that waits for a connection, or for its answer. On the loop.</summary>
+/// <summary>A request that waits for a connection, or for its answer.</summary>
+[OnLoop]
 internal abstract class Request
 {
     /// <summary>The timestamp at which it fails.</summary>

@@ -4,7 +4,8 @@ using Paxtor.Foundation.Time;
 
 namespace Paxtor.PostgreSql;
 
-/// <summary>The requests of one connection, in order. Each ends within the request time-out. On the loop.</summary>
+/// <summary>The requests of one connection, in order. Each ends within the request time-out.</summary>
+[OnLoop]
 internal sealed class RequestQueue<T> : IDisposable
     where T : Request
 {

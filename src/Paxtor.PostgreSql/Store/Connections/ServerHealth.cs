@@ -4,7 +4,8 @@ using Paxtor.Foundation.Loop;
 
 namespace Paxtor.PostgreSql;
 
-/// <summary>Decides whether the server counts as a quorum, and logs each new problem once. On the loop.</summary>
+/// <summary>Decides whether the server counts as a quorum, and logs each new problem once.</summary>
+[OnLoop]
 internal sealed partial class ServerHealth : IDisposable
 {
     private readonly EventLoop loop;

@@ -5,8 +5,9 @@ using Paxtor.Foundation.Time;
 
 namespace Paxtor.PostgreSql;
 
-/// <summary>Keeps one connection open, and runs one call at a time on it. On the loop.</summary>
+/// <summary>Keeps one connection open, and runs one call at a time on it.</summary>
 /// <remarks>A node has two, and each stands in for the other while that is busy or down.</remarks>
+[OnLoop]
 internal sealed class StoreConnection : IDisposable
 {
     /// <summary>Finds a dead connection before a request does, and keeps gateways from dropping an idle one.</summary>

@@ -4,7 +4,8 @@ using Paxtor.Foundation.Loop;
 
 namespace Paxtor.PostgreSql;
 
-/// <summary>Grants, renews and revokes leases, as <see cref="ICoordinationStore"/> specifies. On the loop.</summary>
+/// <summary>Grants, renews and revokes leases, as <see cref="ICoordinationStore"/> specifies.</summary>
+[OnLoop]
 internal sealed partial class LeaseClient(
     EventLoop loop,
     BatchSender batches,
@@ -35,7 +36,7 @@ internal sealed partial class LeaseClient(
         GrantRequest request = new(loop, lease, seconds, mayExtendPause: seconds <= longestCredible);
         batches.Add(request);
 
-        GrantOutcome outcome = await request.Task.ConfigureAwait(false);
+        GrantOutcome outcome = await request.Task;
         if (outcome == GrantOutcome.Paused)
             throw new NoQuorumException(ServerHealth.PauseMessage(leases.PauseSeconds));
         hadLease = true;
@@ -56,7 +57,7 @@ internal sealed partial class LeaseClient(
         if (isStuck)
             throw new NoQuorumException("This node cannot write to PostgreSQL.");
 
-        int seconds = await renewer.RenewAsync(lease).ConfigureAwait(false);
+        int seconds = await renewer.RenewAsync(lease);
         if (seconds <= 0)
             throw new LeaseNotFoundException(lease);
         connector.ForgetSilence();
@@ -67,7 +68,7 @@ internal sealed partial class LeaseClient(
     public async ValueTask RevokeAsync(LeaseId lease)
     {
         Check(StoreRequestValidator.Validate(lease));
-        bool isRevoked = await TryRevokeAsync(lease, expectedState: null).ConfigureAwait(false);
+        bool isRevoked = await TryRevokeAsync(lease, expectedState: null);
         if (!isRevoked)
             throw new LeaseNotFoundException(lease);
     }
@@ -75,13 +76,13 @@ internal sealed partial class LeaseClient(
     /// <summary>Revokes a lease, with several requests if it has many keys, and returns whether it did.</summary>
     public async ValueTask<bool> TryRevokeAsync(LeaseId lease, byte[]? expectedState)
     {
-        RevokeOutcome outcome = await SendRevokeAsync(lease, expectedState).ConfigureAwait(false);
+        RevokeOutcome outcome = await SendRevokeAsync(lease, expectedState);
         if (outcome == RevokeOutcome.NotFound)
             return false;
         try
         {
             while (outcome == RevokeOutcome.KeysLeft)
-                outcome = await SendRevokeAsync(lease, expectedState: null).ConfigureAwait(false);
+                outcome = await SendRevokeAsync(lease, expectedState: null);
         }
         catch (NoQuorumException e)
         {

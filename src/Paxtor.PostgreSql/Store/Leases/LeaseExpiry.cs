@@ -5,8 +5,9 @@ using Paxtor.Loop;
 
 namespace Paxtor.PostgreSql;
 
-/// <summary>Revokes the leases that <see cref="ObservedLeases"/> finds expired. On the loop of every node.</summary>
+/// <summary>Revokes the leases that <see cref="ObservedLeases"/> finds expired. Every node does.</summary>
 /// <remarks>The node's view may be stale, so the server revokes a lease only if it was not renewed since.</remarks>
+[OnLoop]
 internal sealed partial class LeaseExpiry : IDisposable
 {
     private readonly EventLoop loop;
@@ -75,7 +76,7 @@ internal sealed partial class LeaseExpiry : IDisposable
     {
         try
         {
-            bool isRevoked = await client.TryRevokeAsync(lease.Id, lease.EncodeState()).ConfigureAwait(false);
+            bool isRevoked = await client.TryRevokeAsync(lease.Id, lease.EncodeState());
             // Whether the lease is gone or was renewed, this node's view is out of date.
             polls.PollLeasesNow();
             if (isRevoked && !lease.IsPause)

@@ -3,7 +3,8 @@ using Paxtor.Foundation.Loop;
 
 namespace Paxtor.PostgreSql;
 
-/// <summary>Queues renewals, and sends them when the <see cref="Heartbeat"/> says so. On the loop.</summary>
+/// <summary>Queues renewals, and sends them when the <see cref="Heartbeat"/> says so.</summary>
+[OnLoop]
 internal sealed class LeaseRenewer : IDisposable
 {
     private readonly EventLoop loop;

@@ -1,8 +1,10 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 
 namespace Paxtor.PostgreSql;
 
-/// <summary>One watch of a <see cref="WatchSet"/>, which picks its events from each poll. On the loop.</summary>
+/// <summary>One watch of a <see cref="WatchSet"/>, which picks its events from each poll.</summary>
+[OnLoop]
 internal sealed class PolledWatch(WatchSet set, WatchRequest request, IWatchObserver observer) : IWatch
 {
     private readonly int keyHash = request.Range.Start.GetHashCode();

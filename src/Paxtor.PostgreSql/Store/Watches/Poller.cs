@@ -3,7 +3,8 @@ using Paxtor.Foundation.Loop;
 
 namespace Paxtor.PostgreSql;
 
-/// <summary>Polls for the changes of all watches, and for the leases of all nodes. On the loop.</summary>
+/// <summary>Polls for the changes of all watches, and for the leases of all nodes.</summary>
+[OnLoop]
 internal sealed class Poller : IDisposable
 {
     private readonly WatchSet watches;

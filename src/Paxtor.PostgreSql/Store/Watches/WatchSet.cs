@@ -3,7 +3,8 @@ using Paxtor.Foundation.Loop;
 
 namespace Paxtor.PostgreSql;
 
-/// <summary>The watches of a node. One poll serves them all. On the loop.</summary>
+/// <summary>The watches of a node. One poll serves them all.</summary>
+[OnLoop]
 internal sealed class WatchSet(EventLoop loop)
 {
     private readonly HashSet<PolledWatch> watches = [];

@@ -1,3 +1,4 @@
+using Paxtor.Foundation.Loop;
 using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.Voter;
@@ -34,6 +35,7 @@ internal sealed record LocalVoterStatus
 }
 
 /// <summary>The events of a <see cref="QuorumVoter"/>, for the code that runs it. Called on the loop.</summary>
+[OnLoop]
 internal interface IQuorumVoterEvents
 {
     /// <summary>

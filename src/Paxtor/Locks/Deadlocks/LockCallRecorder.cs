@@ -6,8 +6,9 @@ namespace Paxtor.Locks;
 
 /// <summary>
 /// Writes into the entries of an acquisition which other locks its caller has, once the wait is long. That is how
-/// deadlocks are found. On the loop.
+/// deadlocks are found.
 /// </summary>
+[OnLoop]
 internal sealed class LockCallRecorder : IDisposable
 {
     private readonly LockAcquisition acquisition;

@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.JobQueues;
 using Paxtor.Sessions;
 
@@ -12,14 +13,15 @@ internal static class FenceCheck
     /// <summary>The number of entries that are read to tell a waiter from an owner that is not exclusive.</summary>
     private const int ReadEntries = 8;
 
-    /// <summary>Throws unless all locks of a fence are held exclusively with its token. On the loop.</summary>
+    /// <summary>Throws unless all locks of a fence are held exclusively with its token.</summary>
     /// <exception cref="NoQuorumException">There is no quorum.</exception>
+    [OnLoop]
     public static async ValueTask<bool> RunAsync(ICoordinationStore store, LockFence fence)
     {
         foreach (LockKey key in fence.Keys)
         {
-            LockMode? mode = await FindModeAsync(store, key, fence.Token).ConfigureAwait(false);
-            if (mode is null && await JobFence.IsHeldAsync(store, key, fence.Token).ConfigureAwait(false))
+            LockMode? mode = await FindModeAsync(store, key, fence.Token);
+            if (mode is null && await JobFence.IsHeldAsync(store, key, fence.Token))
                 mode = LockMode.Exclusive;
             ThrowUnlessExclusive(key, fence.Token, mode);
         }
@@ -44,26 +46,26 @@ internal static class FenceCheck
             );
     }
 
+    [OnLoop]
     private static async ValueTask<LockMode?> FindModeAsync(ICoordinationStore store, LockKey key, long token)
     {
         KeyRange queue = LockQueueKeys.QueueOf(key);
-        TransactionResult head = await store
-            .CommitAsync(
-                Transaction.Of(
-                    Operation.Get(WellKnownKeys.TokenBase),
-                    Operation.Get(queue, SortTarget.CreateRevision, limit: 1)
-                )
+        TransactionResult head = await store.CommitAsync(
+            Transaction.Of(
+                Operation.Get(WellKnownKeys.TokenBase),
+                Operation.Get(queue, SortTarget.CreateRevision, limit: 1)
             )
-            .ConfigureAwait(false);
+        );
         long revision = token - SessionFactory.TokenBaseOf(head.Results[0].First);
         if (head.Results[1].First is not { } first || revision < first.CreateRevision || revision > head.Revision)
             return null;
         return revision == first.CreateRevision
             ? ModeOf(first)
-            : await FindModeBehindAsync(store, queue, first, revision).ConfigureAwait(false);
+            : await FindModeBehindAsync(store, queue, first, revision);
     }
 
     /// <summary>Finds the mode of an owner whose entry is not the first of the queue.</summary>
+    [OnLoop]
     private static async ValueTask<LockMode?> FindModeBehindAsync(
         ICoordinationStore store,
         KeyRange queue,
@@ -72,16 +74,14 @@ internal static class FenceCheck
     )
     {
         KeyRange session = KeyRange.Prefix(StoreKey.Copy(first.Key.Span[..^sizeof(long)]));
-        TransactionResult result = await store
-            .CommitAsync(
-                Transaction.Of(
-                    Operation.Get(queue, SortTarget.CreateRevision, descending: true, 1, maxCreateRevision: revision),
-                    Oldest(LockQueueKeys.PartOf(queue, shared: false), ReadEntries, revision - 1),
-                    Oldest(KeyRange.Between(queue.Start, session.Start), 1, revision),
-                    Oldest(KeyRange.Between(session.End, queue.End), 1, revision)
-                )
+        TransactionResult result = await store.CommitAsync(
+            Transaction.Of(
+                Operation.Get(queue, SortTarget.CreateRevision, descending: true, 1, maxCreateRevision: revision),
+                Oldest(LockQueueKeys.PartOf(queue, shared: false), ReadEntries, revision - 1),
+                Oldest(KeyRange.Between(queue.Start, session.Start), 1, revision),
+                Oldest(KeyRange.Between(session.End, queue.End), 1, revision)
             )
-            .ConfigureAwait(false);
+        );
         if (result.Results[0].First is not { } entry || entry.CreateRevision != revision)
             return null;
         LockQueueRecord record = LockQueueRecord.Decode(entry);

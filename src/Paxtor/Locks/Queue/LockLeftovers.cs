@@ -1,3 +1,4 @@
+using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 
 namespace Paxtor.Locks;
@@ -5,12 +6,13 @@ namespace Paxtor.Locks;
 /// <summary>
 /// The entries of this node that no request needs any more, but that the store may still have: their request was
 /// cancelled or has failed, or their release must be repeated. A request that such an entry could refuse waits for
-/// their removal before it asks the store. On the loop.
+/// their removal before it asks the store.
 /// </summary>
 /// <remarks>
 /// Leftovers and those that wait for them stand in one line for each lock. So a request waits only for the leftovers
 /// that it has found, and later ones do not starve it. The first of a line is always a leftover.
 /// </remarks>
+[OnLoop]
 internal sealed class LockLeftovers
 {
     /// <summary>The values are the acquisitions that wait, and null for leftovers.</summary>
@@ -59,7 +61,7 @@ internal sealed class LockLeftovers
                 continue;
             LinkedListNode<LockAcquisition?> place = line.AddLast(acquisition);
             while (place.List is not null && acquisition.CanBeRefused)
-                await wake.WaitAsync().ConfigureAwait(false);
+                await wake.WaitAsync();
             place.List?.Remove(place);
         }
     }

@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Sessions;
 using Paxtor.Store;
 
@@ -8,6 +9,7 @@ namespace Paxtor.Locks;
 /// Reads many queues at once, page by page. A page is a part of all entries in the order of their keys, in which the
 /// entries of one lock stand together.
 /// </summary>
+[OnLoop]
 internal static class LockListing
 {
     /// <summary>
@@ -58,9 +60,7 @@ internal static class LockListing
     public static async ValueTask<Page> ReadAsync(ICoordinationStore store, StoreKey from, IForeignRecords foreign)
     {
         KeyRange all = KeyRange.Prefix(LockQueueKeys.All);
-        StorePage page = await StorePage
-            .ReadAsync(store, KeyRange.Between(from, all.End), PageEntries)
-            .ConfigureAwait(false);
+        StorePage page = await StorePage.ReadAsync(store, KeyRange.Between(from, all.End), PageEntries);
         long tokenBase = SessionFactory.TokenBaseOf(page.TokenBase);
         KeyValue[] items = page.Items;
         List<LockQueue> queues = [];

@@ -1,8 +1,10 @@
+using Paxtor.Foundation.Loop;
+
 namespace Paxtor.Locks;
 
 /// <summary>
 /// Gives each acquisition of this node a slot in its queue. Free slots are used again before new ones are made, but
-/// none about which a message may still be on its way. On the loop.
+/// none about which a message may still be on its way.
 /// </summary>
 /// <remarks>
 /// <para>Slots are used again because of etcd. It keeps each key that ever existed in its index until it compacts, and
@@ -14,6 +16,7 @@ namespace Paxtor.Locks;
 /// from then on all slots are of a new series. (The session's fence keeps out an acquire that comes late.)</para>
 /// </remarks>
 /// <param name="reuses">False to give each slot only once.</param>
+[OnLoop]
 internal sealed class LockQueueSlots(bool reuses = true)
 {
     private const int SeriesShift = 32;

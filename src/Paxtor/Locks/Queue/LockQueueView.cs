@@ -1,11 +1,12 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Store;
 
 namespace Paxtor.Locks;
 
 /// <summary>
 /// Follows the queue of one lock for all acquisitions of this node that wait in it. It reads the queue once, and then
-/// watches it. So a change costs one event for the node, however many of its acquisitions wait. On the loop.
+/// watches it. So a change costs one event for the node, however many of its acquisitions wait.
 /// </summary>
 /// <remarks>
 /// <para>What it knows may be old. That is no danger: an entry whose turn has come keeps its turn
@@ -17,6 +18,7 @@ namespace Paxtor.Locks;
 /// page has the owner before its upgrade. The owner upgrades past a writer that waits, and the writer is cancelled. The
 /// second page has only the reader behind the writer, which is let in beside the exclusive owner.</para>
 /// </remarks>
+[OnLoop]
 internal sealed class LockQueueView : IDisposable
 {
     private readonly Dictionary<StoreKey, long> created = [];

@@ -1,9 +1,11 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Store;
 
 namespace Paxtor.Locks;
 
-/// <summary>The queues in which acquisitions of this node wait, a view for each. On the loop.</summary>
+/// <summary>The queues in which acquisitions of this node wait, a view for each.</summary>
+[OnLoop]
 internal sealed class LockQueueViews(ICoordinationStore store, ForeignRecordLog foreign)
 {
     private readonly Dictionary<LockKey, LockQueueView> views = [];

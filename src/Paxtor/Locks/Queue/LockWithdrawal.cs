@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 using Paxtor.Store;
 
@@ -14,6 +15,7 @@ namespace Paxtor.Locks;
 /// <para>The acquisition must not take its turn while a withdrawal is on its way, or after one whose outcome is
 /// unknown: the entries may be gone. A late copy does no harm, because it compares their create revision.</para>
 /// </remarks>
+[OnLoop]
 internal static class LockWithdrawal
 {
     /// <summary>
@@ -40,16 +42,14 @@ internal static class LockWithdrawal
             TransactionResult? read;
             try
             {
-                read = await StoreRetry
-                    .CommitAsync(
-                        store,
-                        nearest is { } also ? Transaction.Of([.. reads.Then, also]) : reads,
-                        acquisition,
-                        static a => a.AnyoneTries && !a.IsLost,
-                        wake,
-                        StoreRetry.ThrowDenial
-                    )
-                    .ConfigureAwait(false);
+                read = await StoreRetry.CommitAsync(
+                    store,
+                    nearest is { } also ? Transaction.Of([.. reads.Then, also]) : reads,
+                    acquisition,
+                    static a => a.AnyoneTries && !a.IsLost,
+                    wake,
+                    StoreRetry.ThrowDenial
+                );
             }
             catch (InvalidStoreRequestException e)
             {
@@ -68,7 +68,7 @@ internal static class LockWithdrawal
             if (!acquisition.AnyoneWaits)
             {
                 KeyValue[] guards = read.Results[^1].Items.Length == nearest?.Limit ? read.Results[^1].Items : blockers;
-                outcome = await CommitAsync(store, acquisition, guards).ConfigureAwait(false);
+                outcome = await CommitAsync(store, acquisition, guards);
                 if (outcome == Withdrawal.None)
                     continue;
             }
@@ -118,7 +118,7 @@ internal static class LockWithdrawal
         );
         try
         {
-            TransactionResult result = await store.CommitAsync(transaction).ConfigureAwait(false);
+            TransactionResult result = await store.CommitAsync(transaction);
             return result.Succeeded ? Withdrawal.Done
                 : result.Results[0].First is null ? Withdrawal.Failed
                 : Withdrawal.None;

@@ -1,3 +1,4 @@
+using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 using Paxtor.Processes;
 using Paxtor.Sessions;
@@ -164,10 +165,11 @@ internal class Activation(NameHost host, StartNameRequest request) : SessionReso
     }
 
     /// <summary>Waits for the messages that follow the name from its last node.</summary>
+    [OnLoop]
     public async ValueTask ExpectAsync(ExpectedMail mail)
     {
         expected = mail;
-        await mail.WaitAsync().ConfigureAwait(false);
+        await mail.WaitAsync();
         expected = null;
     }
 
@@ -186,6 +188,7 @@ internal class Activation(NameHost host, StartNameRequest request) : SessionReso
     }
 
     /// <summary>Waits until this node has released the name.</summary>
+    [OnLoop]
     public ValueTask<bool> WaitReleasedAsync() => (Released ??= new LoopBroadcast<bool>(host.Loop)).WaitAsync();
 
     /// <inheritdoc/>
@@ -280,10 +283,11 @@ internal class Activation(NameHost host, StartNameRequest request) : SessionReso
             CancellationToken.None
         );
 
+    [OnLoop]
     private async ValueTask<bool> HandOverOnLoopAsync(byte[] bytes)
     {
         Request.Handover = bytes;
-        await host.MoveAsync(this, mail: 0).ConfigureAwait(false);
+        await host.MoveAsync(this, mail: 0);
         Request.Handover = null;
         return MovedTo is not null;
     }
@@ -331,6 +335,7 @@ internal class Activation(NameHost host, StartNameRequest request) : SessionReso
         ).RunAsync(host.Runtime);
     }
 
+    [OnLoop]
     private async ValueTask<bool> ReleaseOnLoopAsync(List<OneWayMessage>? left)
     {
         HasEnded = true;
@@ -338,7 +343,7 @@ internal class Activation(NameHost host, StartNameRequest request) : SessionReso
         // Messages can arrive between the claim and the reading of the state.
         MovesAtEnd |= left is not null && IsStateTooNew;
         MailForwarder? mail = host.Forwarding.Collect(this, cell!, left);
-        await host.ReleaseAsync(this, mail).ConfigureAwait(false);
+        await host.ReleaseAsync(this, mail);
         if (IsDeactivated)
             host.Idle.OnReleased();
         if (mail is null)
@@ -346,7 +351,7 @@ internal class Activation(NameHost host, StartNameRequest request) : SessionReso
         host.Forwarding.Keep(mail, expectsMore: !needsNoForwarder && (cell!.HasRemoteLinks || GotRemoteMessages));
         // Senders go on with the next process once they learn of the end. Without a session they have done so already.
         if (!session!.IsLost)
-            await mail.WaitAsync().ConfigureAwait(false);
+            await mail.WaitAsync();
         return true;
     }
 

@@ -1,16 +1,18 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 using Paxtor.Store;
 
 namespace Paxtor.Names;
 
 /// <summary>
-/// Releases many claims in one transaction, so that deactivations keep up with any rate of activations. On the loop.
+/// Releases many claims in one transaction, so that deactivations keep up with any rate of activations.
 /// </summary>
 /// <remarks>
 /// The transaction compares the revision of each claim, as <see cref="NameClaims.ReleaseAsync"/> does, so a late copy
 /// changes nothing. If one claim is gone, it releases none, and each is released alone.
 /// </remarks>
+[OnLoop]
 internal sealed class ClaimReleases(ICoordinationStore store)
 {
     /// <summary>The size of a comparison or an operation in a request, besides its key.</summary>
@@ -66,9 +68,7 @@ internal sealed class ClaimReleases(ICoordinationStore store)
         try
         {
             Transaction release = new([.. batch.Compares], [.. batch.Deletes], []);
-            result = await StoreRetry
-                .CommitAsync(store, release, batch.First.Session!, static s => !s.IsLost)
-                .ConfigureAwait(false);
+            result = await StoreRetry.CommitAsync(store, release, batch.First.Session!, static s => !s.IsLost);
         }
         catch (InvalidStoreRequestException)
         {

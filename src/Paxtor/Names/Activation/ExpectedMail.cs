@@ -6,12 +6,13 @@ namespace Paxtor.Names;
 
 /// <summary>
 /// The one-way messages that follow a name from its last node. The new process begins with them, although other senders
-/// find it as soon as the claim has moved. On the loop.
+/// find it as soon as the claim has moved.
 /// </summary>
 /// <param name="loop">The node's loop.</param>
 /// <param name="cell">The new process, which has not begun.</param>
 /// <param name="from">The last node of the name.</param>
 /// <param name="count">The number of messages that it has announced.</param>
+[OnLoop]
 internal sealed class ExpectedMail(EventLoop loop, ProcessCell cell, string from, int count)
 {
     private static readonly TimeSpan Beat = TimeSpan.FromMilliseconds(50);
@@ -45,7 +46,7 @@ internal sealed class ExpectedMail(EventLoop loop, ProcessCell cell, string from
         TimeSpan patience = loop.Timeouts.PeerReply;
         // A process that must exit has to begin for that, in time for the end of its session.
         while (arrived < count && cell.Phase == ProcessPhase.Starting && loop.Time.GetElapsedTime(lastAt) < patience)
-            await complete.WaitAsync(Beat).ConfigureAwait(false);
+            await complete.WaitAsync(Beat);
         arrived = count;
         cell.Inherit(first, kept);
     }

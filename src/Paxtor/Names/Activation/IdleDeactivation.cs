@@ -5,7 +5,7 @@ namespace Paxtor.Names;
 
 /// <summary>
 /// Ends the processes of this node that were idle for their <see cref="NameOptions.IdleTimeout"/>, and those that
-/// <see cref="NameRoom"/> chooses. On the loop.
+/// <see cref="NameRoom"/> chooses.
 /// </summary>
 /// <remarks>
 /// <para>A process that runs only copies <see cref="UseTime"/>. Its name stays in the queue under the old
@@ -13,6 +13,7 @@ namespace Paxtor.Names;
 /// <para>A process exits only while its mailbox is empty. What is sent to it later takes the same ways as after any
 /// other exit: calls are sent again, and <see cref="MailForwarding"/> passes on one-way messages.</para>
 /// </remarks>
+[OnLoop]
 internal sealed class IdleDeactivation
 {
     /// <summary>The most exits that overlap. Those that take longer than a tick do not count any more.</summary>

@@ -7,7 +7,7 @@ namespace Paxtor.Names;
 
 /// <summary>
 /// The queue of what is addressed to a named process that takes no more messages. It passes one-way messages on to the
-/// next process of the name, in order and at most once. On the loop.
+/// next process of the name, in order and at most once.
 /// </summary>
 /// <remarks>
 /// Calls wait in the same queue, and are rejected when the messages before them are in the next mailbox. Their senders
@@ -16,6 +16,7 @@ namespace Paxtor.Names;
 /// <param name="owner">The forwarders of the node.</param>
 /// <param name="pid">The process that has ended.</param>
 /// <param name="request">The request that started it.</param>
+[OnLoop]
 internal sealed class MailForwarder(MailForwarding owner, Pid pid, StartNameRequest request) : IMailbox
 {
     /// <summary>The most processes in a row that may end without handling any of the messages.</summary>
@@ -98,7 +99,7 @@ internal sealed class MailForwarder(MailForwarding owner, Pid pid, StartNameRequ
         LoopAutoResetEvent passed = new(Loop);
         Mark(passed.Set);
         // The messages may wait behind a handler of the next process that does not return.
-        await passed.WaitAsync(WaitTimeout).ConfigureAwait(false);
+        await passed.WaitAsync(WaitTimeout);
     }
 
     /// <summary>Puts the messages from the mailbox of the process before those that came later.</summary>
@@ -181,7 +182,7 @@ internal sealed class MailForwarder(MailForwarding owner, Pid pid, StartNameRequ
             }
             else if (first is not OneWayMessage message)
             {
-                await RejectFirstAsync().ConfigureAwait(false);
+                await RejectFirstAsync();
             }
             else if (refusal is not null)
             {
@@ -189,7 +190,7 @@ internal sealed class MailForwarder(MailForwarding owner, Pid pid, StartNameRequ
             }
             else if (next is not { } target)
             {
-                await FindNextAsync().ConfigureAwait(false);
+                await FindNextAsync();
             }
             else if (Runtime.IsOfThisNode(target))
             {
@@ -197,7 +198,7 @@ internal sealed class MailForwarder(MailForwarding owner, Pid pid, StartNameRequ
             }
             else
             {
-                await SendAsync(target).ConfigureAwait(false);
+                await SendAsync(target);
             }
         }
 
@@ -220,7 +221,7 @@ internal sealed class MailForwarder(MailForwarding owner, Pid pid, StartNameRequ
         if (isUnconfirmed && next is { } target)
         {
             isUnconfirmed = false;
-            await OffLoopAsync(() => NameWatches.RoundTripAsync(Runtime, target)).ConfigureAwait(false);
+            await OffLoopAsync(() => NameWatches.RoundTripAsync(Runtime, target));
         }
 
         message.Reject(pid);
@@ -252,9 +253,9 @@ internal sealed class MailForwarder(MailForwarding owner, Pid pid, StartNameRequ
         if (!isWatched)
         {
             // The node of a process passes on late messages only if another node knows the process.
-            isWatched = await OffLoopAsync(() => Service.Watches.TryWatchAsync(Name, target)).ConfigureAwait(false);
+            isWatched = await OffLoopAsync(() => Service.Watches.TryWatchAsync(Name, target));
             if (!isWatched)
-                await FindNextAsync().ConfigureAwait(false);
+                await FindNextAsync();
             return;
         }
 
@@ -273,43 +274,18 @@ internal sealed class MailForwarder(MailForwarding owner, Pid pid, StartNameRequ
 
         isUnconfirmed = true;
         RemoteEndpoint endpoint = (RemoteEndpoint)Runtime.EndpointOf(target, CallOptions.Default);
-        // Off the loop, because the application's serializer writes the messages that came from this node.
-        List<OneWayMessage> unsent = await OffLoopAsync(() => SendAsync(endpoint, batch)).ConfigureAwait(false);
+        List<OneWayMessage> unsent = await OffLoopAsync(() => MailBatch.SendAsync(batch, endpoint, Runtime.Lost, Whom));
         if (unsent.Count == 0)
             return;
         queue = new Queue<ProcessMessage>(unsent.Concat(queue));
-        await FindNextAsync().ConfigureAwait(false);
-    }
-
-    /// <returns>The messages that have certainly not left this node, because the other one is gone.</returns>
-    private async ValueTask<List<OneWayMessage>> SendAsync(RemoteEndpoint endpoint, List<OneWayMessage> batch)
-    {
-        for (int i = 0; i < batch.Count; i++)
-        {
-            try
-            {
-                await endpoint.ForwardAsync(batch[i]).ConfigureAwait(OwnContext.IsCurrent);
-            }
-            catch (Exception e) when (e is NodeUnreachableException or ProcessNotFoundException or TimeoutException)
-            {
-                return batch[i..];
-            }
-            catch (Exception e) when (e is PaxtorException or OutOfMemoryException or InvalidProgramException)
-            {
-                Runtime.Lost.Undelivered(batch[i].Method, Whom, e);
-            }
-        }
-
-        return [];
+        await FindNextAsync();
     }
 
     private async ValueTask FindNextAsync()
     {
         Pid? failed = next;
         (next, isWatched) = (null, false);
-        (Pid? found, string problem) = await NextProcessSearch
-            .FindAsync(Service, request, Methods, pid, failed)
-            .ConfigureAwait(false);
+        (Pid? found, string problem) = await NextProcessSearch.FindAsync(Service, request, Methods, pid, failed);
         next = found;
         if (++searches > MaxSearches)
             Abandon($"{MaxSearches} activations in a row exited before receiving any of them");

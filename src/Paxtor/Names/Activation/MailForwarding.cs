@@ -6,12 +6,13 @@ namespace Paxtor.Names;
 
 /// <summary>
 /// Passes the one-way messages that named processes of this node have not handled on to the next processes of their
-/// names. Each process that ends with such messages has a <see cref="MailForwarder"/>. On the loop.
+/// names. Each process that ends with such messages has a <see cref="MailForwarder"/>.
 /// </summary>
 /// <remarks>
 /// Other nodes send to a process until its monitor reports the end. So the forwarder of a process that other nodes know
 /// stays for a while, for the messages that are on their way.
 /// </remarks>
+[OnLoop]
 internal sealed class MailForwarding(NameService service)
 {
     /// <summary>The most forwarders that stay. Beyond that, the oldest ones are removed early.</summary>
@@ -121,11 +122,11 @@ internal sealed class MailForwarding(NameService service)
     public async ValueTask WaitAsync(LockKey key, Pid next)
     {
         if (service.Host.Find(key) is { IsEnding: true, HasEnded: true } name && name.Pid != next)
-            await name.WaitReleasedAsync().ConfigureAwait(false);
+            await name.WaitReleasedAsync();
         if (!busy.TryGetValue(key, out List<MailForwarder>? all))
             return;
         foreach (MailForwarder forwarder in all.ToArray())
-            await forwarder.WaitAsync().ConfigureAwait(false);
+            await forwarder.WaitAsync();
     }
 
     /// <summary>
@@ -152,7 +153,7 @@ internal sealed class MailForwarding(NameService service)
                     LoopTasks.Run(Loop, AskAsync(new Pid(member.Name, member.Incarnation, long.MaxValue)));
             }
 
-            await wake.WaitAsync(Beat).ConfigureAwait(false);
+            await wake.WaitAsync(Beat);
         }
 
         return false;
@@ -160,9 +161,9 @@ internal sealed class MailForwarding(NameService service)
         async ValueTask AskAsync(Pid nobody)
         {
             unanswered++;
-            await OffLoopCall<bool>
-                .RunAsync(Loop, service.Runtime.Scheduler, () => NameWatches.RoundTripAsync(service.Runtime, nobody))
-                .ConfigureAwait(false);
+            await OffLoopCall<bool>.RunAsync(Loop, service.Runtime.Scheduler, () =>
+                NameWatches.RoundTripAsync(service.Runtime, nobody)
+            );
             unanswered--;
         }
     }

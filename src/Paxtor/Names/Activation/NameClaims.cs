@@ -6,7 +6,7 @@ using Paxtor.Store;
 
 namespace Paxtor.Names;
 
-/// <summary>Claims and releases names in the store. On the loop.</summary>
+/// <summary>Claims and releases names in the store.</summary>
 /// <remarks>
 /// <para>A claim is one transaction: the session's fence holds, and the key is no name yet. So at each revision a key
 /// has at most one claim, of either kind. Once the fence has moved, no late copy of the request can make a claim (see
@@ -14,6 +14,7 @@ namespace Paxtor.Names;
 /// <para>A release compares the mod revision of the claim, which no other claim ever has. So late copies of a release
 /// change nothing, and need no fence.</para>
 /// </remarks>
+[OnLoop]
 internal sealed class NameClaims(ICoordinationStore store, SessionManager sessions)
 {
     private readonly EventLoop loop = store.Loop;
@@ -59,13 +60,14 @@ internal sealed class NameClaims(ICoordinationStore store, SessionManager sessio
             if (sessions.Valid is not { } session)
             {
                 ThrowIfDenied();
-                await new LoopAutoResetEvent(loop).WaitAsync(backoff.Next()).ConfigureAwait(false);
+                await new LoopAutoResetEvent(loop).WaitAsync(backoff.Next());
                 continue;
             }
 
-            FencedResult commit = await session
-                .Fence.CommitAsync(store, ClaimIn(session, key, restart, value, spec, specRevision, movesFrom, reads))
-                .ConfigureAwait(false);
+            FencedResult commit = await session.Fence.CommitAsync(
+                store,
+                ClaimIn(session, key, restart, value, spec, specRevision, movesFrom, reads)
+            );
             switch (commit.Outcome)
             {
                 case FencedOutcome.Committed:
@@ -78,13 +80,11 @@ internal sealed class NameClaims(ICoordinationStore store, SessionManager sessio
                     return Seen(commit.Result!.Results.AsSpan(1), movesFrom);
 
                 case FencedOutcome.NoQuorum:
-                    await new LoopAutoResetEvent(loop).WaitAsync(backoff.Next()).ConfigureAwait(false);
+                    await new LoopAutoResetEvent(loop).WaitAsync(backoff.Next());
                     break;
 
                 case FencedOutcome.Settled:
-                    if (
-                        await FindClaimAsync(key, restart, claim.Pid, session, reads).ConfigureAwait(false) is { } found
-                    )
+                    if (await FindClaimAsync(key, restart, claim.Pid, session, reads) is { } found)
                         return found;
                     break;
 
@@ -124,18 +124,16 @@ internal sealed class NameClaims(ICoordinationStore store, SessionManager sessio
             record is { } empty ? [Operation.Delete(claim), Operation.Delete(empty)] : [Operation.Delete(claim)],
             []
         );
-        await StoreRetry.CommitAsync(store, release, session, static s => !s.IsLost).ConfigureAwait(false);
+        await StoreRetry.CommitAsync(store, release, session, static s => !s.IsLost);
     }
 
     /// <summary>Finds the process that has a name. Linearizable.</summary>
     /// <exception cref="NoQuorumException">There is no quorum.</exception>
     public async ValueTask<(ClaimRecord Claim, NameRestart Restart)?> LookUpAsync(LockKey key)
     {
-        TransactionResult result = await store
-            .CommitAsync(
-                Transaction.Of(Operation.Get(NameKeys.TemporaryClaim(key)), Operation.Get(NameKeys.PermanentClaim(key)))
-            )
-            .ConfigureAwait(false);
+        TransactionResult result = await store.CommitAsync(
+            Transaction.Of(Operation.Get(NameKeys.TemporaryClaim(key)), Operation.Get(NameKeys.PermanentClaim(key)))
+        );
         return Claimed(result.Results);
     }
 
@@ -149,7 +147,7 @@ internal sealed class NameClaims(ICoordinationStore store, SessionManager sessio
         NoQuorumException? rejection = null;
         while (true)
         {
-            TransactionResult read = await store.CommitAsync(Transaction.Of(Operation.Get(spec))).ConfigureAwait(false);
+            TransactionResult read = await store.CommitAsync(Transaction.Of(Operation.Get(spec)));
             if (read.Results[0].First is not { } found)
                 return removed;
             if (rejection is not null)
@@ -157,11 +155,9 @@ internal sealed class NameClaims(ICoordinationStore store, SessionManager sessio
             try
             {
                 // The condition keeps a late copy from removing a name that was created again.
-                TransactionResult result = await store
-                    .CommitAsync(
-                        new Transaction([Compare.ModIs(spec, found.ModRevision)], [Operation.Delete(spec)], [])
-                    )
-                    .ConfigureAwait(false);
+                TransactionResult result = await store.CommitAsync(
+                    new Transaction([Compare.ModIs(spec, found.ModRevision)], [Operation.Delete(spec)], [])
+                );
                 if (result.Succeeded)
                     return true;
             }
@@ -179,9 +175,9 @@ internal sealed class NameClaims(ICoordinationStore store, SessionManager sessio
     /// <exception cref="NoQuorumException">There is no quorum.</exception>
     public async ValueTask<bool> IsHeldAfterRemovalAsync(LockKey key)
     {
-        TransactionResult result = await store
-            .CommitAsync(Transaction.Of(Operation.Get(NameKeys.PermanentClaim(key)), Operation.Get(NameKeys.Spec(key))))
-            .ConfigureAwait(false);
+        TransactionResult result = await store.CommitAsync(
+            Transaction.Of(Operation.Get(NameKeys.PermanentClaim(key)), Operation.Get(NameKeys.Spec(key)))
+        );
         return result.Results is [{ First: not null }, { First: null }];
     }
 
@@ -255,9 +251,7 @@ internal sealed class NameClaims(ICoordinationStore store, SessionManager sessio
             Operation.Get(NameKeys.Claim(key, restart)),
             .. reads.Select(Operation.Get),
         ]);
-        TransactionResult? result = await StoreRetry
-            .CommitAsync(store, read, session, static s => !s.IsLost)
-            .ConfigureAwait(false);
+        TransactionResult? result = await StoreRetry.CommitAsync(store, read, session, static s => !s.IsLost);
         return result?.Results[0].First is { } claim && ClaimRecord.Decode(claim).Pid == pid
             ? new ClaimResult(ClaimOutcome.Claimed, session, claim.ModRevision) { Read = result.Results[1..] }
             : null;

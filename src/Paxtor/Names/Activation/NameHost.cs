@@ -11,13 +11,14 @@ namespace Paxtor.Names;
 
 /// <summary>
 /// The named processes of this node. It reserves a process, claims its name, starts it, and releases the name when the
-/// process has ended. On the loop.
+/// process has ended.
 /// </summary>
 /// <remarks>
 /// The process is reserved before the claim, because the claim contains its pid. It begins only after the claim. Nodes
 /// that read the claim can send to the pid at once: messages that arrive before the process has started wait in its
 /// mailbox.
 /// </remarks>
+[OnLoop]
 internal sealed class NameHost(NameService service, NameClaims claims)
 {
     public static readonly ExitReason RemovedReason = ExitReason.ShutdownWith("the actor was removed");
@@ -134,7 +135,7 @@ internal sealed class NameHost(NameService service, NameClaims claims)
                         return Conflict(conflict);
                     if (here.Started is not { } waiters)
                         return new StartNameReply(StartNameOutcome.Running, here.Pid, Names: Count);
-                    StartNameReply shared = await waiters.WaitAsync().ConfigureAwait(false);
+                    StartNameReply shared = await waiters.WaitAsync();
                     // Another start may have found only the claim that this move takes over.
                     if (request.MovesFrom == 0 || here.IsClaimed)
                         return shared;
@@ -148,7 +149,7 @@ internal sealed class NameHost(NameService service, NameClaims claims)
                     && request.Conflict(here.Request.Class, here.Request.Restart) is null
                 )
                     return new(StartNameOutcome.Running, here.Pid, Names: Count) { IsLeaving = true };
-                await here.WaitReleasedAsync().ConfigureAwait(false);
+                await here.WaitReleasedAsync();
                 if (here.MovedTo is { } pid && request.Conflict(here.Request.Class, here.Request.Restart) is null)
                     return new StartNameReply(StartNameOutcome.Running, pid, Names: Count);
                 continue;
@@ -166,13 +167,13 @@ internal sealed class NameHost(NameService service, NameClaims claims)
             if (request.MovesFrom != 0)
                 LoopTasks.Run(Loop, RunAsync(added, from));
             else
-                await RunAsync(added, earlyCaller: earlyCaller).ConfigureAwait(false);
-            StartNameReply reply = await started.WaitAsync().ConfigureAwait(false);
+                await RunAsync(added, earlyCaller: earlyCaller);
+            StartNameReply reply = await started.WaitAsync();
             if (reply.Outcome != StartNameOutcome.UnusableState || !added.IsStateTooNew)
                 return reply;
             // The next node that is asked must not find this claim.
             if (request.MovesFrom == 0 && Find(request.Key) == added)
-                await added.WaitReleasedAsync().ConfigureAwait(false);
+                await added.WaitReleasedAsync();
             return reply with { StateVersion = added.StateVersion };
         }
     }
@@ -183,10 +184,10 @@ internal sealed class NameHost(NameService service, NameClaims claims)
     /// </summary>
     public async ValueTask ReleaseAsync(Activation name, MailForwarder? mail)
     {
-        bool isLeftEmpty = name is StatefulActivation stateful && await stateful.CloseAsync().ConfigureAwait(false);
-        bool isRestarted = mail is { Messages: > 0 } && await TryRestartAsync(name, mail).ConfigureAwait(false);
+        bool isLeftEmpty = name is StatefulActivation stateful && await stateful.CloseAsync();
+        bool isRestarted = mail is { Messages: > 0 } && await TryRestartAsync(name, mail);
         if (!isRestarted)
-            await MoveAsync(name, mail?.Messages ?? 0).ConfigureAwait(false);
+            await MoveAsync(name, mail?.Messages ?? 0);
 
         // If the claim has moved although no node confirmed it, it has another revision. Then this release does not
         // remove it.
@@ -194,7 +195,7 @@ internal sealed class NameHost(NameService service, NameClaims claims)
         if (name.MovedTo is not null)
             Metrics.Moved();
         else if (!isRestarted)
-            await ReleaseClaimAsync(name, isLeftEmpty ? StateKeys.OfName(name.Key) : null).ConfigureAwait(false);
+            await ReleaseClaimAsync(name, isLeftEmpty ? StateKeys.OfName(name.Key) : null);
         name.Session!.Detach(name);
         Forget(name);
         mail?.Open(name.MovedTo);
@@ -204,7 +205,7 @@ internal sealed class NameHost(NameService service, NameClaims claims)
     public async ValueTask MoveAsync(Activation name, int mail)
     {
         if (name.MovesAtEnd && name.MovedTo is null && !name.Session!.IsLost)
-            name.MovedTo = await handover.MoveAsync(name, mail).ConfigureAwait(false);
+            name.MovedTo = await handover.MoveAsync(name, mail);
     }
 
     private bool Refuses(StartNameRequest request, string? from)
@@ -223,10 +224,8 @@ internal sealed class NameHost(NameService service, NameClaims claims)
 
     private async ValueTask ReleaseClaimAsync(Activation name, StoreKey? record)
     {
-        if (!name.IsDeactivated || !await Idle.Releases.TryReleaseAsync(name, record).ConfigureAwait(false))
-            await claims
-                .ReleaseAsync(name.Key, name.Request.Restart, name.Session!, name.Revision, record)
-                .ConfigureAwait(false);
+        if (!name.IsDeactivated || !await Idle.Releases.TryReleaseAsync(name, record))
+            await claims.ReleaseAsync(name.Key, name.Request.Restart, name.Session!, name.Revision, record);
     }
 
     /// <summary>
@@ -255,7 +254,7 @@ internal sealed class NameHost(NameService service, NameClaims claims)
         LoopTasks.Run(Loop, RunAsync(next));
         try
         {
-            await started.WaitAsync().ConfigureAwait(false);
+            await started.WaitAsync();
         }
         catch (PaxtorException e)
         {
@@ -288,7 +287,7 @@ internal sealed class NameHost(NameService service, NameClaims claims)
     {
         try
         {
-            StartNameReply? other = await ClaimAndStartAsync(name, from, earlyCaller).ConfigureAwait(false);
+            StartNameReply? other = await ClaimAndStartAsync(name, from, earlyCaller);
             if (other is null)
             {
                 Metrics.Started();
@@ -330,7 +329,7 @@ internal sealed class NameHost(NameService service, NameClaims claims)
         ReplyAddress? earlyCaller
     )
     {
-        if (await service.Evacuation.AdmitAsync(name).ConfigureAwait(false) is { } reply)
+        if (await service.Evacuation.AdmitAsync(name) is { } reply)
             return reply;
         // The request is used again for later processes of the name.
         (int mail, name.Request.Mail) = (name.Request.Mail, 0);
@@ -349,7 +348,7 @@ internal sealed class NameHost(NameService service, NameClaims claims)
         while (true)
         {
             StartNameRequest request = name.Request;
-            (ProcessCell cell, ClassStart begin) = await ReserveAsync(request).ConfigureAwait(false);
+            (ProcessCell cell, ClassStart begin) = await ReserveAsync(request);
             begin.EarlyCall = earlyCaller?.Invite(cell);
             earlyCaller = null;
             begin.Chain = chain;
@@ -361,19 +360,17 @@ internal sealed class NameHost(NameService service, NameClaims claims)
             );
             long deadline = Loop.Time.GetTimestamp() + Loop.Time.ToTimestamp(Loop.Timeouts.QuorumReply);
             bool mayCreate = request is { Restart: NameRestart.Permanent, MovesFrom: 0, NeedsSpec: false };
-            ClaimResult result = await claims
-                .ClaimAsync(
-                    request.Key,
-                    request.Restart,
-                    claim,
-                    mayCreate ? request.ToSpec() : null,
-                    specRevision,
-                    request.MovesFrom,
-                    name is StatefulActivation { Reads: var reads } ? reads : [],
-                    deadline,
-                    () => (!leaving || Runtime.ServesRunningWork) && cell.Phase == ProcessPhase.Starting
-                )
-                .ConfigureAwait(false);
+            ClaimResult result = await claims.ClaimAsync(
+                request.Key,
+                request.Restart,
+                claim,
+                mayCreate ? request.ToSpec() : null,
+                specRevision,
+                request.MovesFrom,
+                name is StatefulActivation { Reads: var reads } ? reads : [],
+                deadline,
+                () => (!leaving || Runtime.ServesRunningWork) && cell.Phase == ProcessPhase.Starting
+            );
             if (result.Outcome == ClaimOutcome.Claimed && name.TryAttach(cell, result.Session!, result.Revision))
             {
                 Metrics.Claimed();
@@ -392,10 +389,12 @@ internal sealed class NameHost(NameService service, NameClaims claims)
                 if (request is { MovesFrom: not 0, IsAwaited: false })
                     name.Started!.Set(new StartNameReply(StartNameOutcome.Running, cell.Pid, Names: Count));
                 if (mail > 0 && from is not null)
-                    await name.ExpectAsync(new ExpectedMail(Loop, cell, from, mail)).ConfigureAwait(false);
+                    await name.ExpectAsync(new ExpectedMail(Loop, cell, from, mail));
                 try
                 {
-                    await begin.Launch(cell, request.StartTimeout, CancellationToken.None).ConfigureAwait(false);
+#pragma warning disable LOOP001 // MakeProcess gave the start this loop, so it completes here.
+                    await begin.Launch(cell, request.StartTimeout, CancellationToken.None);
+#pragma warning restore LOOP001
                 }
                 catch (ProcessStartException) when (name is StatefulActivation { Problem: { } cannotStart })
                 {

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
 using Paxtor.Processes;
 
@@ -6,13 +7,14 @@ namespace Paxtor.Names;
 
 /// <summary>
 /// Watches the store's share for names, and warns of classes without an idle time-out. When that share or the smaller
-/// one for states is almost used up, it chooses idle processes with a durable state that make room. On the loop.
+/// one for states is almost used up, it chooses idle processes with a durable state that make room.
 /// </summary>
 /// <remarks>
 /// Voters report how full their store is. Other engines and older voters do not. The size of an etcd database would not
 /// help either: it is mostly history, which a release makes longer. There, the share is that of the embedded engine,
 /// and only claims count, as if all nodes with a class had as many of its names as this one.
 /// </remarks>
+[OnLoop]
 internal sealed class NameRoom(NameService service)
 {
     /// <summary>The share where the engine reports none.</summary>

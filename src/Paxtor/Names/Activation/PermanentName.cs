@@ -1,6 +1,9 @@
+using Paxtor.Foundation.Loop;
+
 namespace Paxtor.Names;
 
-/// <summary>The state of a permanent name, as a node that restarts it knows it. On the loop.</summary>
+/// <summary>The state of a permanent name, as a node that restarts it knows it.</summary>
+[OnLoop]
 internal sealed class PermanentName(LockKey key)
 {
     /// <summary>A process that ends earlier than this after its start counts as a failure.</summary>

@@ -8,7 +8,7 @@ namespace Paxtor.Names;
 
 /// <summary>
 /// Restarts permanent names that have no process. Each node that declares classes watches all permanent names.
-/// <see cref="RendezvousHash"/> chooses the member that starts the process. On the loop.
+/// <see cref="RendezvousHash"/> chooses the member that starts the process.
 /// </summary>
 /// <remarks>
 /// <para>The choice only avoids useless starts: the claim decides which node gets the name. If the chosen member does
@@ -18,6 +18,7 @@ namespace Paxtor.Names;
 /// the claim ends soon. Only the node itself knows of a failure before the claim. Then too, the next member starts the
 /// process after a while.</para>
 /// </remarks>
+[OnLoop]
 internal sealed class PermanentNameRestarter
 {
     /// <summary>The number of starts that this node runs at the same time.</summary>
@@ -139,7 +140,7 @@ internal sealed class PermanentNameRestarter
         try
         {
             if (!closed && name.NeedsProcess)
-                await StartNeededAsync(name, name.Spec!).ConfigureAwait(false);
+                await StartNeededAsync(name, name.Spec!);
         }
         finally
         {
@@ -169,7 +170,7 @@ internal sealed class PermanentNameRestarter
         TimeSpan pause = AnsweredPause;
         try
         {
-            await service.Host.StartAsync(request).ConfigureAwait(false);
+            await service.Host.StartAsync(request);
             name.Problem = null;
         }
         catch (PaxtorException e)

@@ -1,11 +1,13 @@
 using System.Text;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Processes;
 using Paxtor.State;
 
 namespace Paxtor.Names;
 
-/// <summary>An activation whose class has a <see cref="DurableState{T}"/> or reminders. On the loop.</summary>
+/// <summary>An activation whose class has a <see cref="DurableState{T}"/> or reminders.</summary>
+[OnLoop]
 internal sealed class StatefulActivation(NameHost host, StartNameRequest request, ProcessDeclaration declaration)
     : Activation(host, request),
         ISavingActivation
@@ -79,8 +81,8 @@ internal sealed class StatefulActivation(NameHost host, StartNameRequest request
             return false;
         // This node stops before the topic has started. If the save fails, the subscribers get a gap.
         if (untaken is not null && !Session!.IsLost)
-            await state!.SaveOnLoopAsync(untaken, TopicActor.WakeUp).ConfigureAwait(false);
-        return await reminders.CloseAsync().ConfigureAwait(false);
+            await state!.SaveOnLoopAsync(untaken, TopicActor.WakeUp);
+        return await reminders.CloseAsync();
     }
 
     public void OnRecordChanged() => reminders!.ScheduleNext();

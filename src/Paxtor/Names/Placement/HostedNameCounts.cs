@@ -1,3 +1,4 @@
+using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
 using Paxtor.Processes;
 
@@ -6,9 +7,10 @@ namespace Paxtor.Names;
 /// <summary>
 /// Counts the named processes of each node, as far as this node knows. Each node reports its count with its replies,
 /// and requests sent to it since then are added. A node on which starts of a class fail is left out for a while. It
-/// hosts few names, so it would otherwise get every new one. On the loop.
+/// hosts few names, so it would otherwise get every new one.
 /// </summary>
 /// <remarks>Publishing the counts in the store instead would cost a transaction for each activation.</remarks>
+[OnLoop]
 internal sealed class HostedNameCounts(NameService service)
 {
     /// <summary>The time for which a node is left out after a failure. It doubles with each further failure.</summary>

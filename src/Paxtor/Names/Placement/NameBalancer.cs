@@ -7,9 +7,7 @@ using Paxtor.Transport;
 
 namespace Paxtor.Names;
 
-/// <summary>
-/// Hands idle names of this node over to nodes that have fewer, so that a new node gets its share. On the loop.
-/// </summary>
+/// <summary>Hands idle names of this node over to nodes that have fewer, so that a new node gets its share.</summary>
 /// <remarks>
 /// <para>A name moves only from a node with more names than the mean to one with fewer, and only while the difference
 /// is two or more. So each move makes the counts more equal, and no name returns.</para>
@@ -17,6 +15,7 @@ namespace Paxtor.Names;
 /// message, and calls that arrive later go to the next process, as when a node leaves (<see cref="NameHandover"/>).
 /// </para>
 /// </remarks>
+[OnLoop]
 internal sealed class NameBalancer(NameService service, SessionManager sessions)
 {
     /// <summary>The time without moves after a node that hosts names has come or gone.</summary>
@@ -91,13 +90,10 @@ internal sealed class NameBalancer(NameService service, SessionManager sessions)
         TimeSpan pause = QuietTime;
         while (!closed)
         {
-            await wake.WaitAsync(pause).ConfigureAwait(false);
+            await wake.WaitAsync(pause);
             TimeSpan quiet = Loop.Time.Until(quietUntil);
             // The nodes begin one after the other. Otherwise all of them would first hand a name to the same node.
-            pause =
-                quiet > TimeSpan.Zero
-                    ? quiet + (RoundTime * Loop.Random.NextDouble())
-                    : await BalanceAsync().ConfigureAwait(false);
+            pause = quiet > TimeSpan.Zero ? quiet + (RoundTime * Loop.Random.NextDouble()) : await BalanceAsync();
         }
     }
 
@@ -108,13 +104,13 @@ internal sealed class NameBalancer(NameService service, SessionManager sessions)
         bool isUneven = false;
         if (MayMove && service.Host.Count > 0)
         {
-            List<NameTaker> takers = await FindTakersAsync().ConfigureAwait(false);
+            List<NameTaker> takers = await FindTakersAsync();
             double mean = (service.Host.Count + takers.Sum(static t => (double)t.Names)) / (takers.Count + 1);
             isUneven =
                 service.Host.Count > mean * (1 + Tolerance)
                 || (service.Host.Count > mean && takers.Exists(t => t.Names < mean * (1 - Tolerance)));
             if (isUneven && MayMove)
-                await HandOverAsync(round, takers, mean).ConfigureAwait(false);
+                await HandOverAsync(round, takers, mean);
         }
 
         if (round is { Moved: > 0, Failed: 0 })
@@ -134,7 +130,7 @@ internal sealed class NameBalancer(NameService service, SessionManager sessions)
         List<NameTaker> takers = [];
         foreach (ValueTask<NameTaker?> reply in asked)
         {
-            if (await reply.ConfigureAwait(false) is { } taker && classes.Values.Any(taker.Declares))
+            if (await reply is { } taker && classes.Values.Any(taker.Declares))
                 takers.Add(taker);
         }
 
@@ -146,17 +142,15 @@ internal sealed class NameBalancer(NameService service, SessionManager sessions)
     {
         try
         {
-            return await service
-                .Remoting.RequestOnLoopAsync(
-                    member.Name,
-                    $"The request for the actor count of {member.Name}",
-                    NameCountCodec.WriteRequest,
-                    static (in ReplyFrame reply, NodeLink link) =>
-                        new NameTaker(link.Name, link.Access, NameCountCodec.Read(reply.Payload)),
-                    service.Loop.Timeouts.PeerReply,
-                    member.Left
-                )
-                .ConfigureAwait(false);
+            return await service.Remoting.RequestOnLoopAsync(
+                member.Name,
+                $"The request for the actor count of {member.Name}",
+                NameCountCodec.WriteRequest,
+                static (in ReplyFrame reply, NodeLink link) =>
+                    new NameTaker(link.Name, link.Access, NameCountCodec.Read(reply.Payload)),
+                service.Loop.Timeouts.PeerReply,
+                member.Left
+            );
         }
         catch (Exception e)
             when (e is PaxtorException or TimeoutException or OperationCanceledException or ObjectDisposedException)
@@ -188,7 +182,7 @@ internal sealed class NameBalancer(NameService service, SessionManager sessions)
 
             if (round.Moving == 0)
                 break;
-            await timer.WaitAsync(Beat).ConfigureAwait(false);
+            await timer.WaitAsync(Beat);
         }
     }
 
@@ -222,7 +216,7 @@ internal sealed class NameBalancer(NameService service, SessionManager sessions)
 
     private async ValueTask FollowAsync(Round round, StatefulActivation name, NameTaker taker)
     {
-        await name.WaitReleasedAsync().ConfigureAwait(false);
+        await name.WaitReleasedAsync();
         round.Moving--;
         if (name.MovedTo is null)
         {

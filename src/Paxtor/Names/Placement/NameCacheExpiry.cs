@@ -5,12 +5,13 @@ namespace Paxtor.Names;
 
 /// <summary>
 /// Removes the entries of a <see cref="NameCache"/> that this node has not used for the idle time-out of their process.
-/// So the cache of a node that uses ever new keys stays far below its limit. On the loop.
+/// So the cache of a node that uses ever new keys stays far below its limit.
 /// </summary>
 /// <remarks>
 /// The entry of a process that this node monitors stays. A one-way message may be on its way to it, and without the
 /// entry a later one could find the next process and arrive first.
 /// </remarks>
+[OnLoop]
 internal sealed class NameCacheExpiry : IDisposable
 {
     /// <summary>The most entries that wait. Further ones stay until their generation is dropped.</summary>

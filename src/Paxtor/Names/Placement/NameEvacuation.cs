@@ -8,7 +8,6 @@ namespace Paxtor.Names;
 /// <summary>
 /// Hands all names of this node over to others for its maintenance, and keeps new ones out until it restarts or takes
 /// names again. While the thread pool is starved, or the application starts or stops, it only keeps new ones out.
-/// On the loop.
 /// </summary>
 /// <remarks>
 /// <para>The session's record tells the other nodes. They ask this one for a name only as a last resort: when no other
@@ -16,6 +15,7 @@ namespace Paxtor.Names;
 /// <para>Idle processes end first, which interrupts nothing. A process that does not become idle, or is tied to this
 /// node, is made to exit after a while, as when the node leaves.</para>
 /// </remarks>
+[OnLoop]
 internal sealed class NameEvacuation(NameService service, SessionManager sessions)
 {
     /// <summary>The time that a process has to become idle.</summary>
@@ -77,11 +77,11 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
             (service.Members.Hosts != tried && IsElsewhere(request.Class, request.Method, 0))
             || (!request.IsRestart && Loop.Time.GetElapsedTime(begun) >= Beat && HasOthers())
             || (request.StartTimeout >= TimeSpan.Zero && Loop.Time.GetElapsedTime(begun) >= request.StartTimeout);
-        if (await service.Starvation.ProbeAsync(static () => true).ConfigureAwait(false))
+        if (await service.Starvation.ProbeAsync(static () => true))
             return null;
-        if (request.MovesFrom == 0 && await service.Claims.LookUpAsync(request.Key).ConfigureAwait(false) is { } found)
+        if (request.MovesFrom == 0 && await service.Claims.LookUpAsync(request.Key) is { } found)
             return service.Host.Taken(request, found.Claim, found.Restart);
-        bool responds = await service.Starvation.ProbeAsync(GivesUp).ConfigureAwait(false);
+        bool responds = await service.Starvation.ProbeAsync(GivesUp);
         return responds ? null : new StartNameReply(StartNameOutcome.Leaving, Names: service.Host.Count);
     }
 
@@ -132,7 +132,7 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
         LoopAutoResetEvent timer = new(Loop);
         long begunAt = Loop.Time.GetTimestamp();
         while (isMoving && Loop.Time.GetElapsedTime(begunAt) < timeout)
-            await timer.WaitAsync(Beat).ConfigureAwait(false);
+            await timer.WaitAsync(Beat);
         return !isMoving;
     }
 
@@ -153,7 +153,7 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
     {
         LoopAutoResetEvent timer = new(Loop);
         while (IsOn && !service.Host.IsLeaving && TryMoveSome())
-            await timer.WaitAsync(Beat).ConfigureAwait(false);
+            await timer.WaitAsync(Beat);
         late.Clear();
         isMoving = false;
     }
@@ -207,7 +207,7 @@ internal sealed class NameEvacuation(NameService service, SessionManager session
 
     private async ValueTask FollowAsync(Activation name)
     {
-        await name.WaitReleasedAsync().ConfigureAwait(false);
+        await name.WaitReleasedAsync();
         late.Remove(name);
         moving.Remove(name);
         if (name.MovedTo is not null)

@@ -1,3 +1,4 @@
+using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
 using Paxtor.Processes;
 
@@ -5,13 +6,14 @@ namespace Paxtor.Names;
 
 /// <summary>
 /// Hands names over to other nodes, each when its process has ended: those of a node that leaves, and those that
-/// <see cref="NameBalancer"/> has chosen. On the loop.
+/// <see cref="NameBalancer"/> has chosen.
 /// </summary>
 /// <remarks>
 /// The node that takes a name over moves the claim in one transaction, which compares the revision of that claim. So
 /// the name always has a claim, and a request that arrives late moves nothing. If it is unknown whether the claim has
 /// moved, this node releases the claim by its revision. That does not remove a claim that has moved.
 /// </remarks>
+[OnLoop]
 internal sealed class NameHandover(NameService service)
 {
     /// <summary>The number of nodes to request before the name is released without a hand-over.</summary>
@@ -64,7 +66,7 @@ internal sealed class NameHandover(NameService service)
             asking++;
             try
             {
-                StartNameReply reply = await service.RequestStartAsync(node, request, left).ConfigureAwait(false);
+                StartNameReply reply = await service.RequestStartAsync(node, request, left);
                 service.HostedCounts.Record(node, request.Class, reply);
                 if (reply.Outcome == StartNameOutcome.Running && reply.Pid != name.Pid)
                 {

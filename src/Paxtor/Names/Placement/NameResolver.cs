@@ -10,7 +10,7 @@ namespace Paxtor.Names;
 
 /// <summary>
 /// Finds the process of a name for this node, or has it started: it chooses a node and sends it a
-/// <see cref="StartNameRequest"/>. Lookups of one name at the same time share one resolution. On the loop.
+/// <see cref="StartNameRequest"/>. Lookups of one name at the same time share one resolution.
 /// </summary>
 /// <remarks>
 /// It usually asks no quorum itself. The chosen node claims the name in one transaction. If a process has the name
@@ -18,6 +18,7 @@ namespace Paxtor.Names;
 /// move it (<see cref="MethodMoves"/>). The first caller does not wait for the reply: it gets the process that the node
 /// has reserved, and comes back only if its <see cref="EarlyCall"/> is refused.
 /// </remarks>
+[OnLoop]
 internal sealed class NameResolver(NameService service)
 {
     /// <summary>
@@ -87,9 +88,9 @@ internal sealed class NameResolver(NameService service)
             resolution.Method = resolution.Lookups[0].Method;
             try
             {
-                if (await ChooseAsync(resolution).ConfigureAwait(false) is { } node)
+                if (await ChooseAsync(resolution) is { } node)
                 {
-                    if (await AskAsync(resolution, node).ConfigureAwait(false))
+                    if (await AskAsync(resolution, node))
                         continue;
                 }
                 else
@@ -111,7 +112,7 @@ internal sealed class NameResolver(NameService service)
 
             if (!resolution.IsWanted)
                 break;
-            await PauseAsync(resolution, backoff.Next()).ConfigureAwait(false);
+            await PauseAsync(resolution, backoff.Next());
         }
 
         open.Remove(key);
@@ -129,7 +130,7 @@ internal sealed class NameResolver(NameService service)
             static w => ((LoopAutoResetEvent)w!).Set(),
             wake
         );
-        await wake.WaitAsync(pause).ConfigureAwait(false);
+        await wake.WaitAsync(pause);
         registration.Unregister();
     }
 
@@ -170,7 +171,7 @@ internal sealed class NameResolver(NameService service)
                 !isKnown
                 && member is not null
                 && method is not null
-                && !await Versions.Probes.MayHaveAsync(member, method, ReplyTimeout).ConfigureAwait(false)
+                && !await Versions.Probes.MayHaveAsync(member, method, ReplyTimeout)
             )
                 return node != resolution.Owner?.Name;
             service.HostedCounts.Asked(node);
@@ -180,8 +181,8 @@ internal sealed class NameResolver(NameService service)
                     : null;
             reply =
                 node == service.Node
-                    ? await service.Moves.StartAsync(request).ConfigureAwait(false)
-                    : await service.RequestStartAsync(node, request, timeout, onReserved).ConfigureAwait(false);
+                    ? await service.Moves.StartAsync(request)
+                    : await service.RequestStartAsync(node, request, timeout, onReserved);
         }
         catch (Exception e)
             when (e
@@ -217,13 +218,13 @@ internal sealed class NameResolver(NameService service)
                 (resolution.Owner, resolution.Prefer) = (member, node);
                 // The others ask again, instead of waiting there, so that a call back can still join.
                 if (resolution.IsWanted)
-                    await (resolution.Joined ??= new(Loop))
-                        .WaitAsync(Backoff.FromSeconds(0.001, 0.1).Delay(resolution.Polls++))
-                        .ConfigureAwait(false);
+                    await (resolution.Joined ??= new(Loop)).WaitAsync(
+                        Backoff.FromSeconds(0.001, 0.1).Delay(resolution.Polls++)
+                    );
                 resolution.Tried.Clear();
                 return true;
             case StartNameOutcome.Running:
-                await service.Host.Forwarding.WaitAsync(spec.Key, reply.Pid).ConfigureAwait(false);
+                await service.Host.Forwarding.WaitAsync(spec.Key, reply.Pid);
                 SettleIfMoved(spec, method, reply.Pid);
                 service.CacheExpiry.Add(
                     spec.Key,
@@ -354,18 +355,18 @@ internal sealed class NameResolver(NameService service)
 
         if (spec.Options.Placement is null)
             return resolution.Chosen = service.HostedCounts.Choose(candidates, spec.Class).Member.Name;
-        string chosen = await ChooseByRuleAsync(resolution, candidates).ConfigureAwait(false);
+        string chosen = await ChooseByRuleAsync(resolution, candidates);
         if (!resolution.Tried.Contains(chosen))
             return resolution.Chosen = chosen;
         // That node has refused without reading the claim, so the process may be running elsewhere.
-        return await FindUntriedOwnerAsync(resolution).ConfigureAwait(false);
+        return await FindUntriedOwnerAsync(resolution);
     }
 
     private async ValueTask<string?> FindUntriedOwnerAsync(NameResolution resolution)
     {
         try
         {
-            if (await service.Claims.LookUpAsync(resolution.First.Spec.Key).ConfigureAwait(false) is not { } found)
+            if (await service.Claims.LookUpAsync(resolution.First.Spec.Key) is not { } found)
                 return null;
             string? owner = service.Members.OwnerOf(found.Claim.Pid)?.Name;
             return owner is null || resolution.Tried.Contains(owner) ? null : owner;
@@ -390,7 +391,7 @@ internal sealed class NameResolver(NameService service)
         NamedProcessSpec spec = resolution.Lookups[0].Spec;
         try
         {
-            return await RunRuleAsync(spec, candidates).ConfigureAwait(false);
+            return await RunRuleAsync(spec, candidates);
         }
         catch (ContractException rejection)
         {
@@ -402,7 +403,7 @@ internal sealed class NameResolver(NameService service)
             if (all.TrueForAll(a => candidates.Exists(c => c.Member.Name == a.Member.Name)))
                 throw;
 
-            string node = await RunRuleAsync(spec, all).ConfigureAwait(false);
+            string node = await RunRuleAsync(spec, all);
             resolution.RuleInsists = true;
             string problem =
                 $"The placement rule of the actor {spec} insists on the node {node}, which is starting, stopping, "
@@ -417,9 +418,9 @@ internal sealed class NameResolver(NameService service)
         NameCandidate chosen;
         try
         {
-            chosen = await OffLoopCall<NameCandidate>
-                .RunAsync(Loop, service.Runtime.Scheduler, () => new(spec.Options.Placement!(candidates)))
-                .ConfigureAwait(false);
+            chosen = await OffLoopCall<NameCandidate>.RunAsync(Loop, service.Runtime.Scheduler, () =>
+                new(spec.Options.Placement!(candidates))
+            );
         }
 #pragma warning disable CA1031 // The callers that use the name get what the application's rule throws.
         catch (Exception e)

@@ -1,15 +1,15 @@
+using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 using Paxtor.Processes;
 
 namespace Paxtor.Names;
 
-/// <summary>
-/// Finds or starts the process that gets the messages which the last process of a name has left. On the loop.
-/// </summary>
+/// <summary>Finds or starts the process that gets the messages which the last process of a name has left.</summary>
 /// <remarks>
 /// It does not use <see cref="NameResolver"/>, whose lookups wait for these messages. It asks this node first, and
 /// gives up at once when no node takes the name, so that the last node of a cluster stops without delay.
 /// </remarks>
+[OnLoop]
 internal static class NextProcessSearch
 {
     /// <summary>When an unreachable process is tried again, if it still has the name.</summary>
@@ -54,8 +54,8 @@ internal static class NextProcessSearch
             {
                 StartNameReply reply =
                     node == service.Node
-                        ? await service.Host.StartAsync(request).ConfigureAwait(false)
-                        : await service.RequestStartAsync(node, request, limit).ConfigureAwait(false);
+                        ? await service.Host.StartAsync(request)
+                        : await service.RequestStartAsync(node, request, limit);
                 switch (reply.Outcome)
                 {
                     case StartNameOutcome.Running
@@ -63,7 +63,7 @@ internal static class NextProcessSearch
                         return (reply.Pid, "");
                     case StartNameOutcome.Running or StartNameOutcome.NoQuorum:
                         problem = $"the actor had no activation for {limit.TotalSeconds:0.#} s";
-                        await new LoopAutoResetEvent(service.Loop).WaitAsync(backoff.Next()).ConfigureAwait(false);
+                        await new LoopAutoResetEvent(service.Loop).WaitAsync(backoff.Next());
                         continue;
                     case StartNameOutcome.Removed:
                         return (null, "the actor was removed");
@@ -85,7 +85,7 @@ internal static class NextProcessSearch
             // A starved host soon refuses in favour of the others, so it is asked again after them.
             bool isOver = starved.Count > 0 && Choose(service, started, mail, refused) is null;
             if (isOver && refused.RemoveAll(starved.Remove) > 0)
-                await new LoopAutoResetEvent(service.Loop).WaitAsync(backoff.Next()).ConfigureAwait(false);
+                await new LoopAutoResetEvent(service.Loop).WaitAsync(backoff.Next());
         }
 
         return (null, problem);

@@ -1,3 +1,4 @@
+using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
 using Paxtor.Loop;
 using Paxtor.Processes;
@@ -10,6 +11,7 @@ namespace Paxtor.Names;
 /// <see cref="RetryPolicy"/> decides when a failed one is retried. On the loop, except for the callbacks of the
 /// <see cref="ReminderMessage"/>, which run with the actor.
 /// </summary>
+[OnLoop]
 internal sealed class ActivationReminders(StatefulActivation activation, ActivationState state)
 {
     /// <summary>The time after a start in which callers reach the mailbox before a reminder, in milliseconds.</summary>
@@ -181,9 +183,10 @@ internal sealed class ActivationReminders(StatefulActivation activation, Activat
         LoopAutoResetEvent? timer = null;
         while (true)
         {
-            SaveResult result = await Writer
-                .SaveAsync(r => state.WithHandled(r, reminder), r => Turns.DefersMark(r, !Writer.HasDeferred, NowMs))
-                .ConfigureAwait(false);
+            SaveResult result = await Writer.SaveAsync(
+                r => state.WithHandled(r, reminder),
+                r => Turns.DefersMark(r, !Writer.HasDeferred, NowMs)
+            );
             if (result.Outcome is SaveOutcome.Saved)
                 break;
             if (result.Outcome is SaveOutcome.Lost or SaveOutcome.Unknown)
@@ -195,7 +198,7 @@ internal sealed class ActivationReminders(StatefulActivation activation, Activat
             if (timer is null)
                 NameLogMessages.NotMarked(Host.Log, Key, reminder.Name, result.Problem);
             timer ??= new LoopAutoResetEvent(Host.Loop);
-            await timer.WaitAsync(backoff.Next()).ConfigureAwait(false);
+            await timer.WaitAsync(backoff.Next());
         }
 
         Turns.Succeed(reminder.Name);
@@ -214,8 +217,8 @@ internal sealed class ActivationReminders(StatefulActivation activation, Activat
         ScheduleNext();
         if (activation.Session!.IsLost)
             return false;
-        bool hasPause = await CountFailureAsync().ConfigureAwait(false);
-        bool isLeftEmpty = await Writer.CloseAsync().ConfigureAwait(false);
+        bool hasPause = await CountFailureAsync();
+        bool isLeftEmpty = await Writer.CloseAsync();
         if (!activation.MovesAtEnd && Writer.Record.WakeAt is { } due)
             Rest(due, NowMs, hasPause);
         return isLeftEmpty;
@@ -234,13 +237,11 @@ internal sealed class ActivationReminders(StatefulActivation activation, Activat
             return false;
         ReminderRecord failed = begun!;
         ReminderRecord? next = WithFailure(failed);
-        SaveResult result = await Writer
-            .SaveAsync(record =>
-                !record.Reminders.Contains(failed) ? record
-                : next is not null ? ReminderEdits.Replace(record, failed, next)
-                : state.WithHandled(record, failure.Reminder)
-            )
-            .ConfigureAwait(false);
+        SaveResult result = await Writer.SaveAsync(record =>
+            !record.Reminders.Contains(failed) ? record
+            : next is not null ? ReminderEdits.Replace(record, failed, next)
+            : state.WithHandled(record, failure.Reminder)
+        );
         if (result.Outcome != SaveOutcome.Saved)
         {
             NameLogMessages.FailureNotCounted(Host.Log, Key, failed.Name, result.Problem ?? "the actor is lost");

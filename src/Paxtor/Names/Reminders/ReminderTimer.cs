@@ -4,8 +4,9 @@ namespace Paxtor.Names;
 
 /// <summary>
 /// Gives the names of this node their reminders when they are due. <see cref="ReminderWaker"/> starts the names that do
-/// not run. On the loop.
+/// not run.
 /// </summary>
+[OnLoop]
 internal sealed class ReminderTimer
 {
     /// <summary>The longest wait, so that a change of the clock is noticed.</summary>

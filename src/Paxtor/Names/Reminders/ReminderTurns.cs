@@ -1,3 +1,4 @@
+using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
 using Paxtor.State;
 
@@ -5,12 +6,13 @@ namespace Paxtor.Names;
 
 /// <summary>
 /// Decides which reminder of a name comes next, so that one that fails does not hold up the others. It outlives the
-/// process in <see cref="RestingReminders"/>. Times are milliseconds since 1970. On the loop.
+/// process in <see cref="RestingReminders"/>. Times are milliseconds since 1970.
 /// </summary>
 /// <remarks>
 /// A failure does not move the stored due time, which the handler gets again and <c>Every</c> is counted from. Unless
 /// the class sets a <see cref="RetryPolicy"/>, its pause is not stored, so each node makes one attempt of its own.
 /// </remarks>
+[OnLoop]
 internal sealed class ReminderTurns
 {
     /// <summary>The time in which reminders that are handled share one save.</summary>

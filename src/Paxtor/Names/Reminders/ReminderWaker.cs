@@ -12,13 +12,13 @@ namespace Paxtor.Names;
 
 /// <summary>
 /// Starts the processes of names that have a reminder and do not run. Each node that declares a class with reminders
-/// looks for due ones once a second. <see cref="RendezvousHash"/> chooses the member that starts the process. On the
-/// loop.
+/// looks for due ones once a second. <see cref="RendezvousHash"/> chooses the member that starts the process.
 /// </summary>
 /// <remarks>
 /// As with permanent names, the choice only avoids useless starts, because the claim decides. The key that wakes a name
 /// moves when the process has handled the reminder. Until then the start is repeated, after longer and longer pauses.
 /// </remarks>
+[OnLoop]
 internal sealed class ReminderWaker(NameService service) : IDisposable
 {
     private const int PageKeys = 500;
@@ -64,20 +64,20 @@ internal sealed class ReminderWaker(NameService service) : IDisposable
 
     private async ValueTask RunAsync(TimeSpan delay)
     {
-        await wake.WaitAsync(delay).ConfigureAwait(false);
+        await wake.WaitAsync(delay);
         while (!closed)
         {
             try
             {
                 if (service.Host.TakesWork)
-                    await CheckAsync().ConfigureAwait(false);
+                    await CheckAsync();
             }
             catch (StoreException e) when (StoreErrors.MayPass(e))
             {
                 // The next look comes soon.
             }
 
-            await wake.WaitAsync(Interval).ConfigureAwait(false);
+            await wake.WaitAsync(Interval);
         }
     }
 
@@ -88,7 +88,7 @@ internal sealed class ReminderWaker(NameService service) : IDisposable
         KeyRange? range = KeyRange.Between(StateKeys.Wakes, StateKeys.WakeAt(now + 1));
         while (range is { } rest && !closed)
         {
-            StorePage page = await StorePage.ReadAsync(service.Store, rest, PageKeys).ConfigureAwait(false);
+            StorePage page = await StorePage.ReadAsync(service.Store, rest, PageKeys);
             foreach (KeyValue item in page.Items)
             {
                 Waking name = seen[item.Key] = waking.GetValueOrDefault(item.Key) ?? new Waking();
@@ -97,7 +97,7 @@ internal sealed class ReminderWaker(NameService service) : IDisposable
                 name.NotBeforeMs = now + (long)StartBackoff.Delay(name.Starts++).TotalMilliseconds;
                 name.IsStarting = true;
                 while (starting >= MaxStarting)
-                    await startEnded.WaitAsync().ConfigureAwait(false);
+                    await startEnded.WaitAsync();
                 starting++;
                 LoopTasks.Run(Loop, StartAsync(name, request));
             }
@@ -149,7 +149,7 @@ internal sealed class ReminderWaker(NameService service) : IDisposable
     {
         try
         {
-            StartNameReply reply = await service.Host.StartAsync(request).ConfigureAwait(false);
+            StartNameReply reply = await service.Host.StartAsync(request);
             if (reply.Text.Length > 0)
                 LogFailure(name, request, reply.Text);
         }

@@ -1,16 +1,18 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 
 namespace Paxtor.Names;
 
 /// <summary>
 /// Keeps the <see cref="ReminderTurns"/> of names whose process has ended here with a reminder overdue, and starts
-/// them again for the next reminder. On the loop.
+/// them again for the next reminder.
 /// </summary>
 /// <remarks>
 /// The key that wakes a name stays at its earliest reminder. While that one fails, <see cref="ReminderWaker"/> does not
 /// see when the others are due, and comes only after its pauses. It takes over if this node dies.
 /// </remarks>
+[OnLoop]
 internal sealed class RestingReminders
 {
     /// <summary>Longer than any pause, so that a name which is still overdue comes back in time.</summary>
@@ -42,15 +44,15 @@ internal sealed class RestingReminders
     {
         if (wake is not null && wake.After < KeptFor)
         {
-            await taken.WaitAsync(wake.After > ShortestWait ? wake.After : ShortestWait).ConfigureAwait(false);
+            await taken.WaitAsync(wake.After > ShortestWait ? wake.After : ShortestWait);
             if (IsKept() && host.Find(key) is { IsEnding: true } ending)
-                await ending.WaitReleasedAsync().ConfigureAwait(false);
+                await ending.WaitReleasedAsync();
             if (IsKept() && !host.IsLeaving)
-                await StartAsync(host, wake).ConfigureAwait(false);
+                await StartAsync(host, wake);
         }
 
         if (IsKept())
-            await taken.WaitAsync(KeptFor).ConfigureAwait(false);
+            await taken.WaitAsync(KeptFor);
         if (IsKept())
             resting.Remove(key);
 
@@ -63,9 +65,7 @@ internal sealed class RestingReminders
         try
         {
             // Meanwhile another node may have handled the reminder, or an operator deleted the state or the name.
-            TransactionResult read = await wake
-                .Store.CommitAsync(Transaction.Of(Operation.Get(wake.Key)))
-                .ConfigureAwait(false);
+            TransactionResult read = await wake.Store.CommitAsync(Transaction.Of(Operation.Get(wake.Key)));
             if (
                 read.Results[0].First is null
                 || host.Find(key) is not null
@@ -76,15 +76,14 @@ internal sealed class RestingReminders
             )
                 return;
             await host.StartAsync(
-                    wake.Request with
-                    {
-                        IsRestart = true,
-                        MovesFrom = 0,
-                        IsAwaited = false,
-                        IsLastResort = false,
-                    }
-                )
-                .ConfigureAwait(false);
+                wake.Request with
+                {
+                    IsRestart = true,
+                    MovesFrom = 0,
+                    IsAwaited = false,
+                    IsLastResort = false,
+                }
+            );
         }
         catch (Exception e) when (e is StoreException or PaxtorException or ObjectDisposedException)
         {

@@ -1,16 +1,15 @@
+using Paxtor.Foundation.Loop;
 using Paxtor.Processes;
 using Paxtor.Sessions;
 
 namespace Paxtor.Names;
 
-/// <summary>
-/// Says which nodes can run an actor while they have different versions of its class. On the loop, except for members
-/// that say otherwise.
-/// </summary>
+/// <summary>Says which nodes can run an actor while they have different versions of its class.</summary>
 /// <remarks>
 /// A node that advertises no version of a class counts as capable, unless <see cref="MethodProbes"/> has found that it
 /// is not. It runs an older release of Paxtor, or has more methods than it may advertise.
 /// </remarks>
+[OnLoop]
 internal sealed class ClusterVersions
 {
     private readonly NameService service;

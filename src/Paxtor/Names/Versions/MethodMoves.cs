@@ -1,3 +1,4 @@
+using Paxtor.Foundation.Loop;
 using Paxtor.Processes;
 using Paxtor.Sessions;
 
@@ -5,12 +6,13 @@ namespace Paxtor.Names;
 
 /// <summary>
 /// Moves an actor of this node to another one, because its class here lacks a method that a caller needs. The actor
-/// exits as when the node is drained, and <see cref="NameHandover"/> does the rest. On the loop.
+/// exits as when the node is drained, and <see cref="NameHandover"/> does the rest.
 /// </summary>
 /// <remarks>
 /// An update may add one method and remove another. Old and new callers would then send the actor back and forth. So
 /// only its first move may cost it methods, and each further one must add some.
 /// </remarks>
+[OnLoop]
 internal sealed class MethodMoves(NameService service)
 {
     private NameHost Host => service.Host;
@@ -55,7 +57,7 @@ internal sealed class MethodMoves(NameService service)
                 return Refuse("");
         }
 
-        await name.WaitReleasedAsync().ConfigureAwait(false);
+        await name.WaitReleasedAsync();
         return name.MovedTo is { } pid ? new(StartNameOutcome.Running, pid, Names: Host.Count) : Refuse("");
     }
 

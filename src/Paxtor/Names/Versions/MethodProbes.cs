@@ -1,3 +1,4 @@
+using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Wire;
 using Paxtor.Processes;
 using Paxtor.Sessions;
@@ -6,12 +7,12 @@ namespace Paxtor.Names;
 
 /// <summary>
 /// Finds out whether a node that advertises no versions has a method, before an actor is started there. It calls the
-/// method of an actor that does not exist: every release checks the method first, and says so if it is unknown. On the
-/// loop.
+/// method of an actor that does not exist: every release checks the method first, and says so if it is unknown.
 /// </summary>
 /// <remarks>
 /// The reply is about all classes of the node together. A one-way message gets no reply, so it cannot be probed.
 /// </remarks>
+[OnLoop]
 internal sealed class MethodProbes(NameService service)
 {
     /// <summary>The part of the reply that all releases have in common.</summary>
@@ -34,7 +35,7 @@ internal sealed class MethodProbes(NameService service)
         uint number = ClassVersion.NumberOf(method.Id);
         if (method.Kind != MethodKind.Send && replies.GetValueOrDefault(member.Public)?.ContainsKey(number) != true)
         {
-            bool has = await AskAsync(member, method, timeout).ConfigureAwait(false);
+            bool has = await AskAsync(member, method, timeout);
             if (!replies.TryGetValue(member.Public, out Dictionary<uint, bool>? known))
             {
                 replies.Add(member.Public, known = []);
@@ -51,16 +52,14 @@ internal sealed class MethodProbes(NameService service)
     {
         try
         {
-            return await service
-                .Remoting.RequestOnLoopAsync(
-                    member.Name,
-                    $"The question whether {member.Name} has {method}",
-                    (writer, id) => Write(writer, id, method),
-                    static (in ReplyFrame _, NodeLink _) => true,
-                    timeout,
-                    member.Left
-                )
-                .ConfigureAwait(false);
+            return await service.Remoting.RequestOnLoopAsync(
+                member.Name,
+                $"The question whether {member.Name} has {method}",
+                (writer, id) => Write(writer, id, method),
+                static (in ReplyFrame _, NodeLink _) => true,
+                timeout,
+                member.Left
+            );
         }
         catch (ProcessNotFoundException)
         {

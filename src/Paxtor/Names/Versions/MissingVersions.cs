@@ -1,8 +1,10 @@
+using Paxtor.Foundation.Loop;
 using Paxtor.Processes;
 
 namespace Paxtor.Names;
 
-/// <summary>Decides when to tell callers that no node has the version of a class that they need. On the loop.</summary>
+/// <summary>Decides when to tell callers that no node has the version of a class that they need.</summary>
+[OnLoop]
 internal sealed class MissingVersions(NameService service)
 {
     /// <summary>The time for which a node that has just joined may be missing from the member list.</summary>

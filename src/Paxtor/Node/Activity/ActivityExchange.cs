@@ -1,16 +1,16 @@
+using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 using Paxtor.Processes;
 
 namespace Paxtor.Node;
 
-/// <summary>
-/// Asks the other nodes what they have done in the last minutes, and answers their questions. On the loop.
-/// </summary>
+/// <summary>Asks the other nodes what they have done in the last minutes, and answers their questions.</summary>
 /// <remarks>
 /// Every node has connections to the voters. So a voter passes on a question for a node without a connection to the one
 /// that asks, and passes the answer back. That opens no connection, and also works for a viewer and for nodes that do
 /// not listen. Older nodes ignore the frames.
 /// </remarks>
+[OnLoop]
 internal sealed class ActivityExchange(Remoting remoting, ActivityRecorder recorder) : IActivityHandler
 {
     /// <summary>The number of nodes to which a cluster without voters is asked over new connections.</summary>
@@ -46,7 +46,7 @@ internal sealed class ActivityExchange(Remoting remoting, ActivityRecorder recor
         if (!members.IsLoaded)
         {
             using IDisposable loading = members.Observe(done.Set);
-            await done.WaitAsync(AttemptTimeout).ConfigureAwait(false);
+            await done.WaitAsync(AttemptTimeout);
         }
 
         HashSet<string> awaited = [.. members.All.Select(static m => m.Name).Where(name => name != Node)];
@@ -54,7 +54,7 @@ internal sealed class ActivityExchange(Remoting remoting, ActivityRecorder recor
         for (int attempt = 0; attempt < Attempts && awaited.Count > 0; attempt++)
         {
             Ask(awaited, attempt, dials);
-            await done.WaitAsync(AttemptTimeout).ConfigureAwait(false);
+            await done.WaitAsync(AttemptTimeout);
         }
 
         rounds.Remove((awaited, done));

@@ -6,8 +6,9 @@ namespace Paxtor.Node;
 
 /// <summary>
 /// Remembers what this node has done in the last minutes, so that a dashboard that is opened after an incident shows
-/// it. It reads counters at intervals, and allocates nothing until it is asked. On the loop.
+/// it. It reads counters at intervals, and allocates nothing until it is asked.
 /// </summary>
+[OnLoop]
 internal sealed class ActivityRecorder(LockService locks, ProcessMetrics processes)
 {
     public const int Periods = 60;

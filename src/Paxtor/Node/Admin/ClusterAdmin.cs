@@ -73,7 +73,7 @@ internal sealed class ClusterAdmin(PaxtorNode node, NodeSettings settings, Func<
     public Task TakeNamesAsync(string name, CancellationToken cancellationToken = default) =>
         node.OnStoreAsync(async _ =>
             {
-                await runtime().Services.Commands!.TakeNamesAsync(name).ConfigureAwait(false);
+                await runtime().Services.Commands!.TakeNamesAsync(name);
                 return true;
             })
             .WaitAsync(cancellationToken);
@@ -85,7 +85,7 @@ internal sealed class ClusterAdmin(PaxtorNode node, NodeSettings settings, Func<
         {
             try
             {
-                await store.RevokeLeaseAsync(lease).ConfigureAwait(false);
+                await store.RevokeLeaseAsync(lease);
                 return true;
             }
             catch (LeaseNotFoundException)

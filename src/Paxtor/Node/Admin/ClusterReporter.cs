@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Quorum.Client;
 using Paxtor.Quorum.History;
 using Paxtor.Transport;
@@ -8,8 +9,9 @@ namespace Paxtor.Node;
 
 /// <summary>
 /// Reads the events of the cluster from the leader, and records the actions of operators there. Keeps the events, so
-/// that each question only gets the new ones. With another store, this node has the events. On the loop.
+/// that each question only gets the new ones. With another store, this node has the events.
 /// </summary>
+[OnLoop]
 internal sealed partial class ClusterReporter(string node, PeerAccess access, ILogger auditLog)
 {
     private readonly List<HistoryEvent> events = [];
@@ -19,7 +21,7 @@ internal sealed partial class ClusterReporter(string node, PeerAccess access, IL
     /// <summary>See <see cref="ClusterAdmin.GetReportAsync"/>.</summary>
     public async ValueTask<ClusterReport> ReadAsync(ICoordinationStore store, MemberHistory? history) =>
         history is not null ? ClusterReport.Empty with { Events = [.. history.Read().Select(Show)] }
-        : await AskAsync(store).ConfigureAwait(false) is { } report
+        : await AskAsync(store) is { } report
             ? new ClusterReport(shown, report.Sessions.ToDictionary(static s => s.Lease, static s => s.Left))
         : ClusterReport.Empty;
 
@@ -27,9 +29,9 @@ internal sealed partial class ClusterReporter(string node, PeerAccess access, IL
     public async ValueTask<bool> RecordAsync(ICoordinationStore store, MemberHistory? history, string change)
     {
         // Voters of older versions would not notice the note.
-        if (await AskAsync(store).ConfigureAwait(false) is not null)
+        if (await AskAsync(store) is not null)
         {
-            await store.CommitAsync(new LogNote { Node = node, Text = change }.ToTransaction()).ConfigureAwait(false);
+            await store.CommitAsync(new LogNote { Node = node, Text = change }.ToTransaction());
             return true;
         }
 
@@ -47,7 +49,7 @@ internal sealed partial class ClusterReporter(string node, PeerAccess access, IL
         if (store is not QuorumStore quorum)
             return null;
         ReportQuestion question = known;
-        VoterReport? report = await quorum.ReadReportAsync(question).ConfigureAwait(false);
+        VoterReport? report = await quorum.ReadReportAsync(question);
         if (report is not null)
             Merge(question, report);
         return report;

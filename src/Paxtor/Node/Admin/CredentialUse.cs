@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Wire;
 using Paxtor.Sessions;
 using Paxtor.Transport;
@@ -22,18 +23,19 @@ internal sealed record CredentialUse(
     IReadOnlyList<string> CertificatesOf
 )
 {
-    /// <summary>Reads it for each credential that this node or another accepts. On the loop.</summary>
+    /// <summary>Reads it for each credential that this node or another accepts.</summary>
     /// <param name="store">The store.</param>
     /// <param name="self">The name of this node, which does not count.</param>
     /// <param name="security">The credentials of this node.</param>
     /// <exception cref="NoQuorumException">There is no quorum.</exception>
+    [OnLoop]
     public static async ValueTask<IReadOnlyList<CredentialUse>> ReadAsync(
         ICoordinationStore store,
         string self,
         TransportSecurity security
     )
     {
-        (List<KeyValue> items, _) = await store.ScanAsync(KeyRange.Prefix(SessionRecord.Prefix)).ConfigureAwait(false);
+        (List<KeyValue> items, _) = await store.ScanAsync(KeyRange.Prefix(SessionRecord.Prefix));
         SessionRecord[] sessions = [.. items.Select(Decode).OfType<SessionRecord>().Where(s => s.Node != self)];
         return Of([.. security.Accepted], sessions);
     }

@@ -1,11 +1,13 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 using Paxtor.State;
 using Paxtor.Store;
 
 namespace Paxtor.Node;
 
-/// <summary>Reads the records of a job, and writes the orders of operators into them. On the loop.</summary>
+/// <summary>Reads the records of a job, and writes the orders of operators into them.</summary>
+[OnLoop]
 internal static class JobOrders
 {
     /// <summary>How often an order is tried while its outcome is unknown, or others change the record first.</summary>
@@ -19,7 +21,7 @@ internal static class JobOrders
         Operation[] reads = [Operation.Get(JobKeys.Record(key)), Operation.Get(address.Record), .. address.ReadOwner];
         if (reads.Any(r => r.Range.Start.Length > store.Limits.MaxKeyBytes))
             return new StoredJob(null, new JobRecord(), null, null);
-        OperationResult[] read = (await store.CommitAsync(Transaction.Of(reads)).ConfigureAwait(false)).Results;
+        OperationResult[] read = (await store.CommitAsync(Transaction.Of(reads))).Results;
         return new StoredJob(
             read[0].First,
             JobRecordFormat.Decode(read[0].First),
@@ -34,15 +36,14 @@ internal static class JobOrders
     {
         DateTimeOffset? sent = null;
         JobRecord job = await ChangeAsync(store, key, (stored, now) =>
-            {
-                // Either the write without a response has committed, or another request has come during this call.
-                if (stored.Job.RequestedAt >= sent && stored.Job.Request != ScheduledJobTrigger.Startup)
-                    return stored.Job;
-                JobRecord next = stored.Job.WithRequest(ScheduledJobTrigger.Manual, now, stored.Run);
-                sent ??= next.RequestedAt;
-                return next;
-            })
-            .ConfigureAwait(false);
+        {
+            // Either the write without a response has committed, or another request has come during this call.
+            if (stored.Job.RequestedAt >= sent && stored.Job.Request != ScheduledJobTrigger.Startup)
+                return stored.Job;
+            JobRecord next = stored.Job.WithRequest(ScheduledJobTrigger.Manual, now, stored.Run);
+            sent ??= next.RequestedAt;
+            return next;
+        });
         return job.RequestedAt!.Value;
     }
 
@@ -63,27 +64,26 @@ internal static class JobOrders
     {
         (bool runs, bool ran) = (false, false);
         JobRecord job = await ChangeAsync(store, key, (stored, _) =>
-            {
-                runs =
-                    stored.Run is { } run
-                    && ScheduledJobInfo.Of(key, run.Schedule, run, stored.Job, stored.Leader).RunningDue == due;
-                ran |= runs;
-                if (
-                    runs
-                    && (
-                        stored.Job.Stop == RunStop.Unwatched
-                        || stored.Job.Runs is not [{ Outcome: ScheduledJobOutcome.Running } open, ..]
-                        || open.Node != stored.Leader
-                    )
+        {
+            runs =
+                stored.Run is { } run
+                && ScheduledJobInfo.Of(key, run.Schedule, run, stored.Job, stored.Leader).RunningDue == due;
+            ran |= runs;
+            if (
+                runs
+                && (
+                    stored.Job.Stop == RunStop.Unwatched
+                    || stored.Job.Runs is not [{ Outcome: ScheduledJobOutcome.Running } open, ..]
+                    || open.Node != stored.Leader
                 )
-                    throw new ContractException(
-                        $"The run of the job {key} cannot be cancelled: its node {stored.Leader} runs an older release "
-                            + "of Paxtor, or cannot save the job's history. To stop the run, pause the job and restart "
-                            + "that node."
-                    );
-                return runs ? stored.Job.WithStop(RunStop.Cancelled) : stored.Job;
-            })
-            .ConfigureAwait(false);
+            )
+                throw new ContractException(
+                    $"The run of the job {key} cannot be cancelled: its node {stored.Leader} runs an older release "
+                        + "of Paxtor, or cannot save the job's history. To stop the run, pause the job and restart "
+                        + "that node."
+                );
+            return runs ? stored.Job.WithStop(RunStop.Cancelled) : stored.Job;
+        });
         // A write without a response may have stopped the run already.
         return runs
             || (
@@ -109,7 +109,7 @@ internal static class JobOrders
         NoQuorumException? rejection = null;
         for (int tries = 0; tries < MaxTries; tries++)
         {
-            StoredJob stored = await ReadAsync(store, key).ConfigureAwait(false);
+            StoredJob stored = await ReadAsync(store, key);
             JobRecord next = change(stored, JobRecord.Cut(store.Loop.Time.GetUtcNow()));
             if (ReferenceEquals(next, stored.Job))
                 return next;
@@ -122,14 +122,14 @@ internal static class JobOrders
             );
             try
             {
-                if ((await store.CommitAsync(write).ConfigureAwait(false)).Succeeded)
+                if ((await store.CommitAsync(write)).Succeeded)
                     return next;
             }
             catch (OutcomeUnknownException e)
             {
                 // The next round reads whether it has committed.
                 rejection = StoreObstacle.RejectionIn(store, e);
-                await timer.WaitAsync(backoff.Next()).ConfigureAwait(false);
+                await timer.WaitAsync(backoff.Next());
             }
             catch (InvalidStoreRequestException e) when (e is not PermissionDeniedException)
             {

@@ -1,3 +1,4 @@
+using Paxtor.Foundation.Loop;
 using Paxtor.Processes;
 using Paxtor.Quorum.History;
 
@@ -5,8 +6,9 @@ namespace Paxtor.Node;
 
 /// <summary>
 /// The latest events of a cluster whose store keeps none, such as etcd. This node derives them from its list of
-/// members, and adds the actions that were made on it. On the loop.
+/// members, and adds the actions that were made on it.
 /// </summary>
+[OnLoop]
 internal sealed class MemberHistory
 {
     /// <summary>

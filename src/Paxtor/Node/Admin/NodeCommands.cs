@@ -10,9 +10,7 @@ using Paxtor.Transport;
 
 namespace Paxtor.Node;
 
-/// <summary>
-/// The commands of operators: sends them to other nodes, and carries out those for this one. On the loop.
-/// </summary>
+/// <summary>The commands of operators: sends them to other nodes, and carries out those for this one.</summary>
 /// <remarks>
 /// The node that has the lock or the names carries a command out, since only it can end the work under them first. A
 /// node that does not listen has connections only to voters. So a command that cannot be sent directly is passed on by
@@ -23,6 +21,7 @@ namespace Paxtor.Node;
 /// <param name="node">The name of this node.</param>
 /// <param name="access">What the credential of this node allows.</param>
 /// <param name="timeToLive">The time to live of sessions.</param>
+[OnLoop]
 internal sealed class NodeCommands(
     NodeServices services,
     EventLoop loop,
@@ -41,17 +40,16 @@ internal sealed class NodeCommands(
     public async ValueTask<bool> ReleaseLockAsync(LockKey key, long token)
     {
         CheckAccess();
-        if (await Locks.FindEntryAsync(key, token).ConfigureAwait(false) is not { } entry)
+        if (await Locks.FindEntryAsync(key, token) is not { } entry)
             return false;
         string owner = LockQueueRecord.Decode(entry).Pid.Node;
         CommandResult? result = null;
         try
         {
             result = await SendAsync(
-                    new OperatorCommand(NodeCommandKind.ReleaseLock, owner, node, key, token),
-                    timeToLive
-                )
-                .ConfigureAwait(false);
+                new OperatorCommand(NodeCommandKind.ReleaseLock, owner, node, key, token),
+                timeToLive
+            );
         }
         catch (CallInterruptedException)
         {
@@ -59,7 +57,7 @@ internal sealed class NodeCommands(
         }
         catch (NodeUnreachableException e)
         {
-            if (await Locks.FindEntryAsync(key, token).ConfigureAwait(false) is null)
+            if (await Locks.FindEntryAsync(key, token) is null)
                 return true;
             throw new NodeUnreachableException(
                 $"{owner}, the node of the lock's owner, was not asked to release {key}. {e.Message} If the node is "
@@ -67,7 +65,7 @@ internal sealed class NodeCommands(
             );
         }
 
-        await WaitForRemovalAsync(key, token, owner).ConfigureAwait(false);
+        await WaitForRemovalAsync(key, token, owner);
         return result is not { Outcome: CommandOutcome.Nothing };
     }
 
@@ -75,7 +73,7 @@ internal sealed class NodeCommands(
     public async ValueTask<int> MoveNamesAsync(string from)
     {
         CheckAccess();
-        Member member = await FindMemberAsync(from).ConfigureAwait(false);
+        Member member = await FindMemberAsync(from);
         OperatorCommand command = new(NodeCommandKind.MoveNames, member.Name, node, default, 0);
         bool isBegun = false;
         while (true)
@@ -86,7 +84,7 @@ internal sealed class NodeCommands(
                 // Another incarnation takes names again, and must not get the command.
                 if (member.HasLeft)
                     throw new NodeUnreachableException("Its session is no longer valid.");
-                result = await SendAsync(command, timeToLive).ConfigureAwait(false);
+                result = await SendAsync(command, timeToLive);
             }
             catch (Exception e) when (e is CallInterruptedException || (e is NodeUnreachableException && isBegun))
             {
@@ -109,11 +107,10 @@ internal sealed class NodeCommands(
     public async ValueTask TakeNamesAsync(string to)
     {
         CheckAccess();
-        Member member = await FindMemberAsync(to).ConfigureAwait(false);
+        Member member = await FindMemberAsync(to);
         try
         {
-            await SendAsync(new OperatorCommand(NodeCommandKind.TakeNames, member.Name, node, default, 0), timeToLive)
-                .ConfigureAwait(false);
+            await SendAsync(new OperatorCommand(NodeCommandKind.TakeNames, member.Name, node, default, 0), timeToLive);
         }
         catch (CallInterruptedException e)
         {
@@ -152,9 +149,7 @@ internal sealed class NodeCommands(
         try
         {
             result =
-                command.Node == node
-                    ? await RunAsync(command).ConfigureAwait(false)
-                    : await RequestAsync(command.Node, command, timeToLive).ConfigureAwait(false);
+                command.Node == node ? await RunAsync(command) : await RequestAsync(command.Node, command, timeToLive);
         }
         catch (NodeUnreachableException e)
         {
@@ -179,13 +174,13 @@ internal sealed class NodeCommands(
         switch (command.Kind)
         {
             case NodeCommandKind.ReleaseLock:
-                bool found = await Locks.RevokeAsync(command.Key, command.Token, command.By).ConfigureAwait(false);
+                bool found = await Locks.RevokeAsync(command.Key, command.Token, command.By);
                 return new CommandResult(found ? CommandOutcome.Done : CommandOutcome.Nothing);
             case NodeCommandKind.MoveNames:
                 Evacuation.Begin();
                 goto case NodeCommandKind.WaitForNames;
             case NodeCommandKind.WaitForNames:
-                return await Evacuation.WaitAsync(timeToLive / 2).ConfigureAwait(false)
+                return await Evacuation.WaitAsync(timeToLive / 2)
                     ? new CommandResult(CommandOutcome.Done, Evacuation.DescribeRest(), Evacuation.Moved)
                     : new CommandResult(CommandOutcome.GoesOn);
             case NodeCommandKind.TakeNames:
@@ -205,17 +200,17 @@ internal sealed class NodeCommands(
         CommandResult result;
         if (command.Node == node)
         {
-            result = await RunAsync(command).ConfigureAwait(false);
+            result = await RunAsync(command);
         }
         else
         {
             try
             {
-                result = await RequestAsync(command.Node, command, timeout).ConfigureAwait(false);
+                result = await RequestAsync(command.Node, command, timeout);
             }
             catch (NodeUnreachableException)
             {
-                if (await PassOnAsync(command, timeout).ConfigureAwait(false) is not { } passed)
+                if (await PassOnAsync(command, timeout) is not { } passed)
                     throw;
                 result = passed;
             }
@@ -247,7 +242,7 @@ internal sealed class NodeCommands(
         {
             try
             {
-                CommandResult result = await RequestAsync(other, command, timeout).ConfigureAwait(false);
+                CommandResult result = await RequestAsync(other, command, timeout);
                 // A node with the credential of a member is denied what this node may do.
                 if (result.Outcome is not (CommandOutcome.Unreachable or CommandOutcome.Denied))
                     return result;
@@ -269,28 +264,24 @@ internal sealed class NodeCommands(
             // An older node does not reply to a command. So it is first asked something that each version knows.
             uint version = Remoting.LinkOf(to) is { Epoch: not 0 } link
                 ? link.Version
-                : await Remoting
-                    .RequestOnLoopAsync(
-                        to,
-                        "The version request",
-                        static (writer, id) => new WhereIsFrame(id.Index, id.Version, "").Write(writer),
-                        static (in ReplyFrame _, NodeLink from) => from.Version,
-                        timeout,
-                        left
-                    )
-                    .ConfigureAwait(false);
-            if (version < HelloFrame.WithCommands)
-                throw TooOld(to);
-            return await Remoting
-                .RequestOnLoopAsync(
+                : await Remoting.RequestOnLoopAsync(
                     to,
-                    command,
-                    command.Write,
-                    static (in ReplyFrame reply, NodeLink _) => CommandResult.Read(reply.Payload),
+                    "The version request",
+                    static (writer, id) => new WhereIsFrame(id.Index, id.Version, "").Write(writer),
+                    static (in ReplyFrame _, NodeLink from) => from.Version,
                     timeout,
                     left
-                )
-                .ConfigureAwait(false);
+                );
+            if (version < HelloFrame.WithCommands)
+                throw TooOld(to);
+            return await Remoting.RequestOnLoopAsync(
+                to,
+                command,
+                command.Write,
+                static (in ReplyFrame reply, NodeLink _) => CommandResult.Read(reply.Payload),
+                timeout,
+                left
+            );
         }
         catch (OperationCanceledException)
         {
@@ -308,7 +299,7 @@ internal sealed class NodeCommands(
         {
             try
             {
-                if (await Locks.FindEntryAsync(key, token).ConfigureAwait(false) is null)
+                if (await Locks.FindEntryAsync(key, token) is null)
                     return;
             }
             catch (NoQuorumException) when (loop.Time.GetTimestamp() < until)
@@ -320,7 +311,7 @@ internal sealed class NodeCommands(
                 throw new TimeoutException(
                     $"{owner} was asked to release the lock {key}, but it is still in the lock's queue after {timeToLive.TotalSeconds * 2} s."
                 );
-            await timer.WaitAsync(backoff.Next()).ConfigureAwait(false);
+            await timer.WaitAsync(backoff.Next());
         }
     }
 
@@ -337,9 +328,7 @@ internal sealed class NodeCommands(
             try
             {
                 // The list retries in silence. This read tells the caller of a denial or a missing quorum.
-                await Locks
-                    .Store.CommitAsync(Transaction.Of(Operation.Get(WellKnownKeys.TokenBase)))
-                    .ConfigureAwait(false);
+                await Locks.Store.CommitAsync(Transaction.Of(Operation.Get(WellKnownKeys.TokenBase)));
             }
             catch (NoQuorumException) when (loop.Time.GetTimestamp() < until)
             {
@@ -348,7 +337,7 @@ internal sealed class NodeCommands(
 
             if (members.IsLoaded || loop.Time.GetTimestamp() >= until)
                 break;
-            await changed.WaitAsync(loop.Time.Until(until)).ConfigureAwait(false);
+            await changed.WaitAsync(loop.Time.Until(until));
         }
 
         Member[] found =

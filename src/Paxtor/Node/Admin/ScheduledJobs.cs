@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.State;
 using Paxtor.Store;
 
@@ -121,7 +122,7 @@ internal sealed class ScheduledJobs : IScheduledJobs
     private async Task<T> ChangeAsync<T>(
         LockKey key,
         string verb,
-        Func<ICoordinationStore, LockKey, ValueTask<T>> order,
+        [OnLoop] Func<ICoordinationStore, LockKey, ValueTask<T>> order,
         CancellationToken cancellationToken
     )
     {
@@ -141,6 +142,7 @@ internal sealed class ScheduledJobs : IScheduledJobs
     }
 
     /// <summary>Reads the record of each job; null for one that cannot be read.</summary>
+    [OnLoop]
     private static async ValueTask<Dictionary<StoreKey, JobRecord?>> ReadRecordsAsync(
         ICoordinationStore store,
         IForeignRecords skipped
@@ -148,7 +150,7 @@ internal sealed class ScheduledJobs : IScheduledJobs
     {
         Dictionary<StoreKey, JobRecord?> records = [];
         KeyRange all = KeyRange.Prefix(JobKeys.Records);
-        foreach (KeyValue item in (await store.ScanAsync(all, limit: PageKeys).ConfigureAwait(false)).Items)
+        foreach (KeyValue item in (await store.ScanAsync(all, limit: PageKeys)).Items)
         {
             try
             {

@@ -1,4 +1,5 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Loop;
 using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Wire;
@@ -29,12 +30,13 @@ internal sealed record StoreReading(List<KeyValue> Records, long Revision, bool 
         KeyRange.From(KeyRange.Prefix(StateKeys.Wakes).End),
     ];
 
-    /// <summary>Reads a store of any engine, with all that was committed before the call. On the loop.</summary>
+    /// <summary>Reads a store of any engine, with all that was committed before the call.</summary>
     /// <param name="store">The store.</param>
     /// <param name="onWait">Called once if it must wait for another backup.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="NoQuorumException">There is no quorum.</exception>
     /// <exception cref="LimitReachedException">It was interrupted too often.</exception>
+    [OnLoop]
     public static async ValueTask<StoreReading> ReadAsync(
         ICoordinationStore store,
         Action? onWait,
@@ -42,12 +44,13 @@ internal sealed record StoreReading(List<KeyValue> Records, long Revision, bool 
     )
     {
         StoreReading? captured = store is QuorumStore quorum
-            ? await ReadCaptureAsync(quorum, onWait, cancellationToken).ConfigureAwait(false)
+            ? await ReadCaptureAsync(quorum, onWait, cancellationToken)
             : null;
-        return captured ?? await ScanAsync(store).ConfigureAwait(false);
+        return captured ?? await ScanAsync(store);
     }
 
     /// <summary>Reads what the leader captures. Returns null if a voter runs a version that cannot do that.</summary>
+    [OnLoop]
     private static async ValueTask<StoreReading?> ReadCaptureAsync(
         QuorumStore store,
         Action? onWait,
@@ -66,7 +69,7 @@ internal sealed record StoreReading(List<KeyValue> Records, long Revision, bool 
             BackupPage? page;
             try
             {
-                page = await store.ReadBackupPageAsync(reader, previous).ConfigureAwait(false);
+                page = await store.ReadBackupPageAsync(reader, previous);
             }
             catch (NoQuorumException) when (previous is not null && interruptions + 1 < InterruptionsMax)
             {
@@ -89,7 +92,7 @@ internal sealed record StoreReading(List<KeyValue> Records, long Revision, bool 
                     if (!hasWaited)
                         onWait?.Invoke();
                     hasWaited = true;
-                    await pause.WaitAsync(BusyPause).ConfigureAwait(false);
+                    await pause.WaitAsync(BusyPause);
                     break;
                 case BackupStatus.Gone:
                     interruptions++;
@@ -111,15 +114,16 @@ internal sealed record StoreReading(List<KeyValue> Records, long Revision, bool 
     /// too, no other key did. Two equal readings would prove less: both can miss a job that keeps replacing itself
     /// under new keys. A compare of the whole range would make etcd load all its values at once.
     /// </remarks>
+    [OnLoop]
     private static async ValueTask<StoreReading> ScanAsync(ICoordinationStore store)
     {
         Transaction count = Transaction.Of([.. Ranges.Select(static range => Operation.Get(range, countOnly: true))]);
-        TransactionResult start = await store.CommitAsync(count).ConfigureAwait(false);
+        TransactionResult start = await store.CommitAsync(count);
         List<KeyValue> keys = [];
         long latest = start.Revision;
         foreach (KeyRange range in Ranges)
         {
-            (List<KeyValue> found, latest) = await store.ScanAsync(range).ConfigureAwait(false);
+            (List<KeyValue> found, latest) = await store.ScanAsync(range);
             keys.AddRange(found);
         }
 

@@ -1,9 +1,11 @@
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Store;
 
 namespace Paxtor.Node;
 
-/// <summary>Reads a whole range of keys, in pages that may be from different revisions. On the loop.</summary>
+/// <summary>Reads a whole range of keys, in pages that may be from different revisions.</summary>
+[OnLoop]
 internal static class StoreScan
 {
     private const int PageKeys = 1_000;
@@ -20,7 +22,7 @@ internal static class StoreScan
         List<KeyValue> items = [];
         while (true)
         {
-            StorePage page = await StorePage.ReadAsync(store, range, limit).ConfigureAwait(false);
+            StorePage page = await StorePage.ReadAsync(store, range, limit);
             items.AddRange(filter is null ? page.Items : page.Items.Where(filter));
             if (page.Rest is not { } rest)
                 return (items, page.Revision);

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Locks;
 using Paxtor.Names;
 using Paxtor.State;
@@ -88,7 +89,7 @@ internal sealed class StoredKeys(PaxtorNode node)
             ];
             if (counts.Length == 0)
                 return false;
-            TransactionResult read = await store.CommitAsync(Transaction.Of(counts)).ConfigureAwait(false);
+            TransactionResult read = await store.CommitAsync(Transaction.Of(counts));
             return read.Results.Any(static r => r.Count > 0);
         });
 
@@ -114,6 +115,7 @@ internal sealed class StoredKeys(PaxtorNode node)
         return keys;
     }
 
+    [OnLoop]
     private static async ValueTask<List<LockKey>> SampleAsync(ICoordinationStore store, StoreKey prefix, byte[] start)
     {
         List<LockKey> keys = [];
@@ -124,7 +126,7 @@ internal sealed class StoredKeys(PaxtorNode node)
         (int limit, int total, int ofGroup) = (PageKeys, 0, 0);
         while (rest is { } range && total < SampleBytes)
         {
-            StorePage page = await StorePage.ReadAsync(store, range, limit).ConfigureAwait(false);
+            StorePage page = await StorePage.ReadAsync(store, range, limit);
             (rest, limit) = (page.Rest, page.Limit);
             foreach (KeyValue item in page.Items)
             {

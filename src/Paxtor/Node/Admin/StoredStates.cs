@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Wire;
 using Paxtor.Loop;
 using Paxtor.State;
@@ -87,9 +88,9 @@ internal sealed class StoredStates(PaxtorNode node)
     public Task<Dictionary<string, string>> GetStoresAsync() =>
         node.OnStoreAsync(static async store =>
         {
-            TransactionResult read = await store
-                .CommitAsync(Transaction.Of(Operation.Get(KeyRange.Prefix(StateKeys.Stores))))
-                .ConfigureAwait(false);
+            TransactionResult read = await store.CommitAsync(
+                Transaction.Of(Operation.Get(KeyRange.Prefix(StateKeys.Stores)))
+            );
             return read.Results[0]
                 .Items.ToDictionary(
                     static i => Encoding.UTF8.GetString(i.Key.Span[StateKeys.Stores.Length..]),
@@ -134,23 +135,25 @@ internal sealed class StoredStates(PaxtorNode node)
             if (found is null)
                 return [];
             if (address.IsSingleton)
-                return [Operation.Delete(found.Key), .. await DeleteJobAsync(store, address.Key).ConfigureAwait(false)];
-            StoreKey? wake = await FindWakeAsync(store, address.Key, found).ConfigureAwait(false);
+                return [Operation.Delete(found.Key), .. await DeleteJobAsync(store, address.Key)];
+            StoreKey? wake = await FindWakeAsync(store, address.Key, found);
             return wake is { } key
                 ? [Operation.Delete(found.Key), Operation.Delete(key)]
                 : [Operation.Delete(found.Key)];
         });
 
     /// <summary>Deletes only the keys of a job that exist, since older voters deny these keys to members.</summary>
+    [OnLoop]
     private static async ValueTask<Operation[]> DeleteJobAsync(ICoordinationStore store, LockKey job)
     {
-        TransactionResult read = await store
-            .CommitAsync(Transaction.Of(Operation.Get(JobKeys.Record(job)), Operation.Get(JobKeys.Signal(job))))
-            .ConfigureAwait(false);
+        TransactionResult read = await store.CommitAsync(
+            Transaction.Of(Operation.Get(JobKeys.Record(job)), Operation.Get(JobKeys.Signal(job)))
+        );
         return [.. read.Results.SelectMany(static r => r.Items).Select(static i => Operation.Delete(i.Key))];
     }
 
     /// <summary>Returns the key that wakes a name for the reminders in its record; null for none.</summary>
+    [OnLoop]
     private static async ValueTask<StoreKey?> FindWakeAsync(ICoordinationStore store, LockKey name, KeyValue record)
     {
         try
@@ -160,22 +163,22 @@ internal sealed class StoredStates(PaxtorNode node)
         catch (WireFormatException)
         {
             // These keys are sorted by a time that the record no longer tells.
-            (List<KeyValue> wakes, _) = await store
-                .ScanAsync(StateKeys.WakeTimes, i => StateKeys.ReadWake(i.Key) == name)
-                .ConfigureAwait(false);
+            (List<KeyValue> wakes, _) = await store.ScanAsync(StateKeys.WakeTimes, i =>
+                StateKeys.ReadWake(i.Key) == name
+            );
             return wakes.FirstOrDefault()?.Key;
         }
     }
 
     private Task<Pid?> WriteAsync(
         StateAddress address,
-        Func<ICoordinationStore, KeyValue?, ValueTask<Operation[]>> plan
+        [OnLoop] Func<ICoordinationStore, KeyValue?, ValueTask<Operation[]>> plan
     ) =>
         node.OnStoreAsync(async store =>
         {
             try
             {
-                return await WriteAsync(store, address, plan).ConfigureAwait(false);
+                return await WriteAsync(store, address, plan);
             }
             catch (InvalidStoreRequestException e) when (e is not PermissionDeniedException)
             {
@@ -183,10 +186,11 @@ internal sealed class StoredStates(PaxtorNode node)
             }
         });
 
+    [OnLoop]
     private static async ValueTask<Pid?> WriteAsync(
         ICoordinationStore store,
         StateAddress address,
-        Func<ICoordinationStore, KeyValue?, ValueTask<Operation[]>> plan
+        [OnLoop] Func<ICoordinationStore, KeyValue?, ValueTask<Operation[]>> plan
     )
     {
         StoreKey key = address.Record;
@@ -196,19 +200,19 @@ internal sealed class StoredStates(PaxtorNode node)
         NoQuorumException? rejection = null;
         while (true)
         {
-            TransactionResult read = await store
-                .CommitAsync(Transaction.Of([Operation.Get(key), .. address.ReadOwner]))
-                .ConfigureAwait(false);
+            TransactionResult read = await store.CommitAsync(
+                Transaction.Of([Operation.Get(key), .. address.ReadOwner])
+            );
             if (address.OwnerIn(read.Results.Skip(1)) is { } owner)
             {
                 if (++claimed == MaxClaimed)
                     return owner;
-                await timer.WaitAsync(backoff.Next()).ConfigureAwait(false);
+                await timer.WaitAsync(backoff.Next());
                 continue;
             }
 
             KeyValue? found = read.Results[0].First;
-            Operation[] changes = await plan(store, found).ConfigureAwait(false);
+            Operation[] changes = await plan(store, found);
             if (changes.Length == 0)
                 return null;
             if (rejection is not null)
@@ -216,7 +220,7 @@ internal sealed class StoredStates(PaxtorNode node)
             Transaction write = new([.. address.IsFree, Compare.ModIs(key, found?.ModRevision ?? 0)], changes, []);
             try
             {
-                if ((await store.CommitAsync(write).ConfigureAwait(false)).Succeeded)
+                if ((await store.CommitAsync(write)).Succeeded)
                     return null;
             }
             catch (OutcomeUnknownException e)
@@ -227,6 +231,7 @@ internal sealed class StoredStates(PaxtorNode node)
         }
     }
 
+    [OnLoop]
     private static async ValueTask<(List<StateInfo> States, KeyRange? Next, int Limit)> ReadPageAsync(
         ICoordinationStore store,
         KeyRange range,
@@ -235,7 +240,7 @@ internal sealed class StoredStates(PaxtorNode node)
         bool withOwners
     )
     {
-        StorePage page = await StorePage.ReadAsync(store, range, limit).ConfigureAwait(false);
+        StorePage page = await StorePage.ReadAsync(store, range, limit);
         List<StateInfo> states = [];
         foreach (KeyValue item in page.Items)
         {
@@ -256,9 +261,9 @@ internal sealed class StoredStates(PaxtorNode node)
         for (int from = 0; withOwners && from < states.Count; from += PartRecords)
         {
             int end = Math.Min(from + PartRecords, states.Count);
-            TransactionResult owners = await store
-                .CommitAsync(Transaction.Of([.. states[from..end].SelectMany(static s => s.Address.ReadOwner)]))
-                .ConfigureAwait(false);
+            TransactionResult owners = await store.CommitAsync(
+                Transaction.Of([.. states[from..end].SelectMany(static s => s.Address.ReadOwner)])
+            );
             int at = 0;
             for (int i = from; i < end; i++)
             {

@@ -9,11 +9,12 @@ namespace Paxtor.Node;
 
 /// <summary>
 /// Watches the other nodes that survive pauses. While one is paused, calls do not time out, because any call may depend
-/// on it. When the process of one has ended, its long lease is revoked. On the loop.
+/// on it. When the process of one has ended, its long lease is revoked.
 /// </summary>
 /// <remarks>
 /// A paused process leaves its connections open, and sends nothing. So this node keeps a connection to each of them.
 /// </remarks>
+[OnLoop]
 internal sealed partial class PausingMembers(
     EventLoop loop,
     TcpNetwork network,

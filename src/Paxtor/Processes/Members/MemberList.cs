@@ -1,20 +1,19 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Wire;
 using Paxtor.Sessions;
 using Paxtor.Store;
 
 namespace Paxtor.Processes;
 
-/// <summary>
-/// The list of the nodes that have sessions, kept up to date by a <see cref="StoreMirror"/>. On the loop, except for
-/// members that say otherwise.
-/// </summary>
+/// <summary>The list of the nodes that have sessions, kept up to date by a <see cref="StoreMirror"/>.</summary>
 /// <remarks>
 /// It may be out of date, and without a quorum it does not change. Code that must be certain asks the store, or the
 /// node itself. Every node follows it from its start, because its first use may come when there is no quorum.
 /// </remarks>
+[OnLoop]
 internal sealed class MemberList
 {
     private readonly ICoordinationStore store;

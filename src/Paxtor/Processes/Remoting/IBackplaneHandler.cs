@@ -1,6 +1,9 @@
+using Paxtor.Foundation.Loop;
+
 namespace Paxtor.Processes;
 
-/// <summary>Receives the events of all links for the SignalR backplane, which shares them. On the loop.</summary>
+/// <summary>Receives the events of all links for the SignalR backplane, which shares them.</summary>
+[OnLoop]
 internal interface IBackplaneHandler
 {
     /// <summary>Called when a link has a new connection, whether or not the other node has a backplane.</summary>

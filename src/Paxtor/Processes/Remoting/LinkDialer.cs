@@ -3,7 +3,8 @@ using Paxtor.Transport;
 
 namespace Paxtor.Processes;
 
-/// <summary>Connects a <see cref="NodeLink"/> whose frames wait, or tells it why that failed. On the loop.</summary>
+/// <summary>Connects a <see cref="NodeLink"/> whose frames wait, or tells it why that failed.</summary>
+[OnLoop]
 internal sealed class LinkDialer(Remoting remoting, NodeLink link)
 {
     /// <summary>Runs only while the link is in <see cref="Remoting.Connecting"/>.</summary>

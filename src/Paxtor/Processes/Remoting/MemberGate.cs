@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Wire;
 using Paxtor.Loop;
 using Paxtor.Sessions;
@@ -9,9 +10,10 @@ namespace Paxtor.Processes;
 
 /// <summary>
 /// Hides a new connection from <see cref="Remoting"/> until the peer has a session in this node's store. A node on a
-/// copy of that store has the same secret and finds this node's address, but has its session in the copy. On the loop.
+/// copy of that store has the same secret and finds this node's address, but has its session in the copy.
 /// </summary>
 /// <remarks>No release sends a request before it has got the hello frame, so refused ones count as not sent.</remarks>
+[OnLoop]
 internal sealed partial class MemberGate : INetworkHandler
 {
     /// <summary>The member list may lag by seconds, so the store is asked too, this often within 1.3 s.</summary>
@@ -94,7 +96,7 @@ internal sealed partial class MemberGate : INetworkHandler
         {
             try
             {
-                TransactionResult newest = await store.CommitAsync(ReadNewest).ConfigureAwait(false);
+                TransactionResult newest = await store.CommitAsync(ReadNewest);
                 Admit(Array.ConvertAll(newest.Results[0].Items, members.Read));
             }
             catch (StoreException e)
@@ -102,7 +104,7 @@ internal sealed partial class MemberGate : INetworkHandler
                 reason = e.Message;
             }
 
-            await timer.WaitAsync(TimeSpan.FromMilliseconds(5 << read)).ConfigureAwait(false);
+            await timer.WaitAsync(TimeSpan.FromMilliseconds(5 << read));
         }
 
         if (IsHeld())

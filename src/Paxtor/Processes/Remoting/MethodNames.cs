@@ -1,3 +1,4 @@
+using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Text;
 
 namespace Paxtor.Processes;
@@ -27,7 +28,8 @@ internal sealed class SentMethodNames
     }
 }
 
-/// <summary>The names of the one-way methods that other nodes have sent and this node lacks. On the loop.</summary>
+/// <summary>The names of the one-way methods that other nodes have sent and this node lacks.</summary>
+[OnLoop]
 internal sealed class UnknownMethodNames
 {
     private const int MaxNames = 1024;

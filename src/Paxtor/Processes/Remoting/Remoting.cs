@@ -231,6 +231,8 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
             .AsTask();
     }
 
+#pragma warning disable LOOP001 // A request that has a Loop completes on it.
+    [OnLoop]
     public ValueTask<T> RequestOnLoopAsync<T>(
         string node,
         object what,
@@ -245,6 +247,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
             timeout,
             cancellationToken
         );
+#pragma warning restore LOOP001
 
     public ValueTask<Pid?> WhereIsAsync(string node, string name, CancellationToken cancellationToken) =>
         new RemoteRequest<Pid?>(

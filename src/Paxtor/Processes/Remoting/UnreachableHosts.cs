@@ -6,8 +6,9 @@ namespace Paxtor.Processes;
 
 /// <summary>
 /// The members with virtual actors to which this node has failed to connect. It dials them until they answer or leave,
-/// so that health recovers without another call. On the loop.
+/// so that health recovers without another call.
 /// </summary>
+[OnLoop]
 internal sealed partial class UnreachableHosts(Remoting remoting, ILogger log)
 {
     /// <summary>Also how long a host may be unreachable unreported, since the member list lags behind a stop.</summary>

@@ -1,3 +1,5 @@
+using Paxtor.Foundation.Loop;
+
 namespace Paxtor.Processes;
 
 /// <summary>
@@ -56,6 +58,7 @@ internal interface IRemoting
     /// <param name="timeout">How long the reply may take.</param>
     /// <param name="cancellationToken">Ends the wait. The other node goes on with the request.</param>
     /// <param name="onReserved">Gets the process to which the other node invites an <see cref="EarlyCall"/>.</param>
+    [OnLoop]
     ValueTask<T> RequestOnLoopAsync<T>(
         string node,
         object what,

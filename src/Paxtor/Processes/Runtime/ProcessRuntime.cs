@@ -205,12 +205,13 @@ internal sealed partial class ProcessRuntime
         ).RunAsync(this);
     }
 
+    [OnLoop]
     private static async ValueTask<bool> CloseOwnerAsync(LockService service, LockOwnerState owner)
     {
-        await service.CloseOwnerAsync(owner).ConfigureAwait(false);
+        await service.CloseOwnerAsync(owner);
         // That ends with the first attempt to release, which may have failed. When the exit of the process is reported,
         // its locks must be free.
-        await owner.WaitForRemovalsAsync(service.Loop).ConfigureAwait(false);
+        await owner.WaitForRemovalsAsync(service.Loop);
         return true;
     }
 

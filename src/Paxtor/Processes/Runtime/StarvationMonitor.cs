@@ -7,8 +7,8 @@ namespace Paxtor.Processes;
 /// <summary>
 /// Finds out whether the application's code can run, by queuing an empty probe to the thread pool before each start,
 /// and at each tick while the pool is busy. The session does not show it, since the loop renews that without the pool.
-/// On the loop.
 /// </summary>
+[OnLoop]
 internal sealed partial class StarvationMonitor(EventLoop loop, ProcessScheduler scheduler, ILogger log)
     : IThreadPoolWorkItem
 {
@@ -63,7 +63,7 @@ internal sealed partial class StarvationMonitor(EventLoop loop, ProcessScheduler
         Queue();
         while (!isStarved || !givesUp())
         {
-            if (await answered.WaitAsync().ConfigureAwait(false))
+            if (await answered.WaitAsync())
                 return true;
             // The answer may have come right after the tick, before this continued. An idle pool gets no other probe.
             Queue();

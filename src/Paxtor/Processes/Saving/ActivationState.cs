@@ -1,3 +1,4 @@
+using Paxtor.Foundation.Loop;
 using Paxtor.Processes;
 
 namespace Paxtor.State;
@@ -209,12 +210,14 @@ internal sealed class ActivationState(
     }
 
     /// <summary>Saves to the coordination store for an actor that has exited.</summary>
+    [OnLoop]
     public ValueTask<SaveResult> SaveOnLoopAsync(ReadOnlyMemory<byte> value, ReminderChange change) =>
         ChangeOnLoopAsync(record => WithChanges(WithValue(record, value), [change]));
 
+    [OnLoop]
     private async ValueTask<SaveResult> ChangeOnLoopAsync(Func<StateRecord, StateRecord> change)
     {
-        SaveResult result = await writer.SaveAsync(change).ConfigureAwait(false);
+        SaveResult result = await writer.SaveAsync(change);
         activation.OnRecordChanged();
         return result;
     }

@@ -192,7 +192,8 @@ internal sealed class SessionWitness(
 
     private static int ReachOf(Watch? watch) => watch is { Broken.IsCompleted: false } ? watch.Receivers : 0;
 
-    /// <summary>Waits until the witness breaks, or could reach more receivers. On the loop.</summary>
+    /// <summary>Waits until the witness breaks, or could reach more receivers.</summary>
+    [OnLoop]
     private async ValueTask WaitForChangeAsync(Watch? watch, int reached, CancellationToken ending)
     {
         LoopAutoResetEvent ticked = new(loop);
@@ -200,7 +201,7 @@ internal sealed class SessionWitness(
         do
         {
             timer.ArmTick(LookPause);
-            await ticked.WaitAsync().ConfigureAwait(false);
+            await ticked.WaitAsync();
         } while (!ending.IsCancellationRequested && ReachOf(watch) == reached && receivers().Count <= reached);
     }
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Locks;
 using Paxtor.Loop;
 using Paxtor.State;
@@ -7,7 +8,7 @@ using Paxtor.Store;
 
 namespace Paxtor.Hosting;
 
-/// <summary>Reads, watches and writes the <see cref="JobRecord"/> of a job that this node owns. On the loop.</summary>
+/// <summary>Reads, watches and writes the <see cref="JobRecord"/> of a job that this node owns.</summary>
 /// <remarks>
 /// A job must run even if this record cannot be saved: older voters deny its key to members, and a full store creates
 /// none. Then the record lives in this object, which outlives a tenure for that reason, until a later save succeeds.
@@ -16,6 +17,7 @@ namespace Paxtor.Hosting;
 /// <param name="registration">The job.</param>
 /// <param name="wake">Set when an operator has changed the record.</param>
 /// <param name="log">The log.</param>
+[OnLoop]
 internal sealed class JobJournal(
     ICoordinationStore store,
     SingletonRegistration registration,
@@ -49,7 +51,7 @@ internal sealed class JobJournal(
         while (readAt is not { } last || store.Loop.Time.GetElapsedTime(last) >= ReadInterval)
         {
             readAt = store.Loop.Time.GetTimestamp();
-            if (await CommitAsync(Transaction.Of(Operation.Get(key)), isWanted).ConfigureAwait(false) is not { } read)
+            if (await CommitAsync(Transaction.Of(Operation.Get(key)), isWanted) is not { } read)
                 return false;
             Take(read.Results[0].First);
             watch ??= store.Watch(
@@ -86,7 +88,7 @@ internal sealed class JobJournal(
                 return true;
             next = next with { Stamp = (hold.Token, ++saves) };
             long compared = revision;
-            if (!await SaveAsync(hold, next, isWanted).ConfigureAwait(false))
+            if (!await SaveAsync(hold, next, isWanted))
                 return false;
             if (Record.Stamp == next.Stamp)
                 return true;
@@ -122,7 +124,7 @@ internal sealed class JobJournal(
         );
         try
         {
-            if (await CommitAsync(save, isWanted, ThrowIfFinal).ConfigureAwait(false) is not { } result)
+            if (await CommitAsync(save, isWanted, ThrowIfFinal) is not { } result)
                 return false;
             if (result.Succeeded)
                 (Record, revision, storedBytes, isRefused) = (next, result.Revision, bytes.Length, false);
@@ -132,7 +134,7 @@ internal sealed class JobJournal(
         catch (InvalidStoreRequestException e)
         {
             if (IsStored && e is not PermissionDeniedException && bytes.Length > storedBytes && !next.Runs.IsEmpty)
-                return await SaveAsync(hold, next.Within(storedBytes), isWanted).ConfigureAwait(false);
+                return await SaveAsync(hold, next.Within(storedBytes), isWanted);
             if (!isRefused)
                 JobLogMessages.NoRecord(log, registration.Key, registration.Service.Name, e.Message);
             (Record, isRefused) = (next, true);

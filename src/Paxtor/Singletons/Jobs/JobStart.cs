@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Locks;
 using Paxtor.Loop;
 using Paxtor.State;
@@ -21,6 +22,7 @@ internal sealed record JobStart(string[] Nodes, long Starts, long Build)
 
     /// <summary>Reads it, before this node joins the queue. Null when it is not wanted any more.</summary>
     /// <exception cref="ForeignValueException">A record cannot be read.</exception>
+    [OnLoop]
     public static async ValueTask<JobStart?> ReadAsync(
         ICoordinationStore store,
         SingletonRegistration registration,
@@ -32,9 +34,14 @@ internal sealed record JobStart(string[] Nodes, long Starts, long Build)
             Operation.Get(LockQueueKeys.QueueOf(registration.Key), limit: QueueEntries),
             Operation.Get(JobKeys.Record(registration.Key))
         );
-        TransactionResult? found = await StoreRetry
-            .CommitAsync(store, read, isWanted, static wanted => wanted(), wake, StoreRetry.ThrowDenial)
-            .ConfigureAwait(false);
+        TransactionResult? found = await StoreRetry.CommitAsync(
+            store,
+            read,
+            isWanted,
+            static wanted => wanted(),
+            wake,
+            StoreRetry.ThrowDenial
+        );
         return found is null
             ? null
             : new JobStart(

@@ -8,13 +8,14 @@ namespace Paxtor.Hosting;
 
 /// <summary>
 /// Watches one attempt of a scheduled job: stops it at its timeout or on an operator's order, and reports it if it
-/// runs long or does not stop. On the loop.
+/// runs long or does not stop.
 /// </summary>
 /// <param name="loop">The loop.</param>
 /// <param name="job">The job.</param>
 /// <param name="attempt">The attempt.</param>
 /// <param name="untilNext">The time until the next due time; null if there is none.</param>
 /// <param name="log">The log.</param>
+[OnLoop]
 internal sealed class RunMonitor(
     EventLoop loop,
     SingletonRegistration job,
@@ -67,7 +68,7 @@ internal sealed class RunMonitor(
         {
             try
             {
-                if (!await journal.RefreshAsync(isWatched).ConfigureAwait(false) || !isWatched())
+                if (!await journal.RefreshAsync(isWatched) || !isWatched())
                     break;
                 if (journal.Record.Stop == RunStop.Cancelled && stop != RunStop.Cancelled)
                 {
@@ -76,10 +77,7 @@ internal sealed class RunMonitor(
                 }
 
                 // Also restores the field after an older node, which drops it, has paused the job.
-                if (
-                    journal.Record.Stop < stop
-                    && await journal.ChangeAsync(hold, j => j.WithStop(stop), isWatched).ConfigureAwait(false)
-                )
+                if (journal.Record.Stop < stop && await journal.ChangeAsync(hold, j => j.WithStop(stop), isWatched))
                     continue;
             }
             catch (ForeignValueException e)
@@ -89,7 +87,7 @@ internal sealed class RunMonitor(
             }
 
             if (isWatched())
-                await wake.WaitAsync(JobJournal.ReadInterval).ConfigureAwait(false);
+                await wake.WaitAsync(JobJournal.ReadInterval);
         }
 
         timer.Cancel();

@@ -16,6 +16,7 @@ public sealed partial class LayeringTests
         ["Paxtor.Quorum"] = ["Paxtor.Coordination", "Paxtor.Foundation", "Paxtor.Raft", "Paxtor.Transport"],
         ["Paxtor.Generators"] = [],
         ["Paxtor.Generators.CodeFixes"] = [],
+        ["Paxtor.Generators.Loop"] = [],
         ["Paxtor.Generators.Protobuf"] = [],
         ["Paxtor"] =
         [

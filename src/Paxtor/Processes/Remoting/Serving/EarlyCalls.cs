@@ -4,7 +4,7 @@ namespace Paxtor.Processes;
 
 /// <summary>
 /// Lets another node send its call to a process that is only reserved, so that the call travels while the process's
-/// name is claimed. On the loop.
+/// name is claimed.
 /// </summary>
 /// <remarks>
 /// <para>The call does not come with the request for the start, because a node that has died unnoticed would get it
@@ -12,6 +12,7 @@ namespace Paxtor.Processes;
 /// <para>For the same reason, a call waits here only briefly. If the start takes longer, as without a quorum, the call
 /// is refused, and its caller waits for the start instead.</para>
 /// </remarks>
+[OnLoop]
 internal sealed class EarlyCalls : IDisposable
 {
     /// <summary>The time that must be left of an early call's timeout, so that a refusal arrives before it.</summary>

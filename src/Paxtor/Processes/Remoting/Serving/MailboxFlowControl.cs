@@ -4,12 +4,13 @@ namespace Paxtor.Processes;
 
 /// <summary>
 /// Makes other nodes hold back one-way messages to processes whose mailboxes fill faster than they are emptied. It
-/// notifies these nodes again when there is room. On the loop.
+/// notifies these nodes again when there is room.
 /// </summary>
 /// <remarks>
 /// Messages that are on their way when a node is notified still arrive. So the limit of a mailbox should be far above
 /// <see cref="High"/>, and <see cref="MailboxBudget"/> has a reserve for them.
 /// </remarks>
+[OnLoop]
 internal sealed class MailboxFlowControl
 {
     /// <summary>The number of messages in a mailbox from which senders must wait.</summary>

@@ -1,8 +1,10 @@
+using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Wire;
 
 namespace Paxtor.Processes;
 
-/// <summary>Serves the requests of other nodes. On the loop, except where noted.</summary>
+/// <summary>Serves the requests of other nodes.</summary>
+[OnLoop]
 internal sealed class RequestServer(
     Remoting remoting,
     ProcessRuntime runtime,

@@ -1,8 +1,10 @@
+using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Wire;
 
 namespace Paxtor.Processes;
 
-/// <summary>Serves a method of a declared contract to other nodes. It makes messages of frames. On the loop.</summary>
+/// <summary>Serves a method of a declared contract to other nodes. It makes messages of frames.</summary>
+[OnLoop]
 internal abstract class ServedMethod(Remoting remoting, ContractMethod method)
 {
     protected Remoting Remoting => remoting;

@@ -10,7 +10,7 @@ namespace Paxtor.Processes;
 /// </summary>
 /// <typeparam name="TState">The type of the code's argument.</typeparam>
 /// <typeparam name="T">The type of the result.</typeparam>
-internal sealed class LoopCall<TState, T>(EventLoop loop, Func<TState, ValueTask<T>> code, TState state)
+internal sealed class LoopCall<TState, T>(EventLoop loop, [OnLoop] Func<TState, ValueTask<T>> code, TState state)
     : PendingResult<T>
 {
     private readonly EventLoop loop = loop;
@@ -35,12 +35,13 @@ internal sealed class LoopCall<TState, T>(EventLoop loop, Func<TState, ValueTask
         loop.PostPaced(static c => LoopTasks.Run(c.loop, c.FollowAsync()), this);
     }
 
+    [OnLoop]
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
     private async ValueTask FollowAsync()
     {
         try
         {
-            TrySetResult(await code(state).ConfigureAwait(false));
+            TrySetResult(await code(state));
         }
 #pragma warning disable CA1031 // The caller gets it.
         catch (Exception e)

@@ -14,6 +14,7 @@ internal static class OffLoopCall<T>
     /// <param name="scheduler">The scheduler of the processes.</param>
     /// <param name="code">The code. Its awaits continue on its context.</param>
     /// <returns>The result. Await it on the loop.</returns>
+    [OnLoop]
     public static ValueTask<T> RunAsync(EventLoop loop, ProcessScheduler scheduler, Func<ValueTask<T>> code)
     {
         LoopCompletion<T> done = new(loop);
