@@ -171,7 +171,7 @@ public static class FenceExtensions
     {
         ArgumentNullException.ThrowIfNull(command);
         Check(held);
-        return await GuardedCommand.ExecuteAsync(command, held, cancellationToken).ConfigureAwait(false)
+        return await FencedCommand.ExecuteAsync(command, held, cancellationToken).ConfigureAwait(false)
             ?? throw Stale(held.Key.ToString(), held.Token);
     }
 

@@ -114,7 +114,7 @@ internal sealed class DashboardActions(PaxtorNode node)
     public static Task RefuseAsync(HttpContext context, int status, string message)
     {
         context.Response.StatusCode = status;
-        return WriteAsync(context, new Refusal(message));
+        return WriteAsync(context, new ErrorBody(message));
     }
 
     public static Task WriteAsync<T>(HttpContext context, T answer) =>

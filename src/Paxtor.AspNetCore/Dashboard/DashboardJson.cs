@@ -24,7 +24,7 @@ namespace Paxtor.AspNetCore.Dashboard;
 [JsonSerializable(typeof(PoolRow[]))]
 [JsonSerializable(typeof(QueuedJobRow[]))]
 [JsonSerializable(typeof(QueueRow[]))]
-[JsonSerializable(typeof(Refusal))]
+[JsonSerializable(typeof(ErrorBody))]
 [JsonSerializable(typeof(RunRow[]))]
 [JsonSerializable(typeof(ServiceRow))]
 [JsonSerializable(typeof(SkippedRow))]
@@ -35,7 +35,7 @@ internal sealed partial class DashboardJson : JsonSerializerContext;
 /// <summary>What a page learns first: what it may do, and the node and version that serve it.</summary>
 internal sealed record Viewer(DashboardRole Role, string Node, Guid Version, bool CanReadState);
 
-internal sealed record Refusal(string Message);
+internal sealed record ErrorBody(string Message);
 
 internal sealed record ClusterPart(
     string Cluster,

@@ -42,8 +42,10 @@ internal sealed class OperatorSql(EngineSettings settings)
     {
         try
         {
-            using Connector connector = new(settings, TimeProvider.System, NullLogger.Instance);
-            using NpgsqlConnection connection = await Connector.OnThreadAsync(connector.Open).ConfigureAwait(false);
+            using PrimaryConnector connector = new(settings, TimeProvider.System, NullLogger.Instance);
+            using NpgsqlConnection connection = await PrimaryConnector
+                .OnThreadAsync(connector.Open)
+                .ConfigureAwait(false);
             using NpgsqlCommand command = connection.Command(connection.CommandTimeout, sql);
             using NpgsqlDataReader rows = await command.ExecuteReaderAsync().ConfigureAwait(false);
             Dictionary<long, TimeSpan> read = [];

@@ -21,7 +21,7 @@ internal sealed class PostgreSqlStore : ICoordinationStore, IStoreStatus, IStore
     private static readonly TimeSpan OverdueCheckInterval = TimeSpan.FromMilliseconds(10);
 
     private readonly EngineSettings settings;
-    private readonly Connector connector;
+    private readonly PrimaryConnector connector;
     private readonly StoreConnection commitConnection;
     private readonly StoreConnection heartbeatConnection;
     private readonly ServerHealth health;
@@ -32,7 +32,7 @@ internal sealed class PostgreSqlStore : ICoordinationStore, IStoreStatus, IStore
     private readonly ObservedLeases leases;
     private readonly LeaseRenewer renewer;
     private readonly LeaseClient leaseClient;
-    private readonly LeaseExpiry expiry;
+    private readonly LeaseReaper expiry;
     private readonly Poller poller;
     private readonly NotificationListener listener;
     private readonly LoopAutoResetEvent closed;
@@ -47,7 +47,7 @@ internal sealed class PostgreSqlStore : ICoordinationStore, IStoreStatus, IStore
         this.settings = settings;
         CounterBaselines.Register(EngineMetrics.AddZeros);
 
-        connector = new Connector(settings, loop.Time, logger);
+        connector = new PrimaryConnector(settings, loop.Time, logger);
         commitConnection = CreateConnection(logger);
         heartbeatConnection = CreateConnection(logger);
         commitConnection.Other = heartbeatConnection;
@@ -63,7 +63,7 @@ internal sealed class PostgreSqlStore : ICoordinationStore, IStoreStatus, IStore
 
         leases = new ObservedLeases(loop.Time);
         leaseClient = new LeaseClient(loop, batches, renewer, leases, connector, logger);
-        expiry = new LeaseExpiry(loop, leases, leaseClient, poller.Schedule, logger);
+        expiry = new LeaseReaper(loop, leases, leaseClient, poller.Schedule, logger);
         health = new ServerHealth(loop, heartbeatConnection, leases, logger);
         listener = new NotificationListener(
             settings,
@@ -100,7 +100,7 @@ internal sealed class PostgreSqlStore : ICoordinationStore, IStoreStatus, IStore
     /// <summary>What the connections have found out, for commands.</summary>
     public StoreCondition Condition => new(health.HasPolled && Commits, heartbeatConnection.Outage, leases.Overdue);
 
-    /// <inheritdoc cref="Connector.SilentPeers"/>
+    /// <inheritdoc cref="PrimaryConnector.SilentPeers"/>
     public string[] SilentPeers => connector.SilentPeers;
 
     /// <summary>Whether a connection is open.</summary>

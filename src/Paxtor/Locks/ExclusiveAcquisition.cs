@@ -21,7 +21,7 @@ namespace Paxtor.Locks;
 /// </remarks>
 [OnLoop]
 internal sealed class ExclusiveAcquisition(LockService service, LockOwnerState? owner, Pid pid, LockKey key)
-    : QueueProtocol(service, owner, pid, key),
+    : LockQueueProtocol(service, owner, pid, key),
         ILockQueueObserver
 {
     private readonly KeyRange queue = LockQueueKeys.QueueOf(key);

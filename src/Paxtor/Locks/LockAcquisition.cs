@@ -12,7 +12,7 @@ namespace Paxtor.Locks;
 /// answers them.
 /// </summary>
 /// <remarks>
-/// <see cref="LockOwnership"/> takes over once the lock is held, and <see cref="QueueProtocol"/> talks to the store.
+/// <see cref="LockOwnership"/> takes over once the lock is held, and <see cref="LockQueueProtocol"/> talks to the store.
 /// The three are one object, so that a lock costs one allocation for them.
 /// </remarks>
 [OnLoop]

@@ -224,7 +224,7 @@ internal sealed class LockService
         if (request.TryEndWithoutQuorum(quorumLostAt))
             return;
 
-        QueueProtocol added = request.IsSimple
+        LockQueueProtocol added = request.IsSimple
             ? new ExclusiveAcquisition(this, request.Owner, request.Pid, request.Key)
             : new LockSetAcquisition(this, request.Owner, request.Pid, request.Keys.ToArray(), request.Options.Mode);
         added.IsSlowLogged = added.IsStandby = request.Options.IsStandby;

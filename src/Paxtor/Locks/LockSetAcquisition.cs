@@ -26,7 +26,7 @@ internal sealed class LockSetAcquisition(
     Pid pid,
     LockKey[] keys,
     LockMode mode
-) : QueueProtocol(service, owner, pid, LockKeySet.NameOf(keys))
+) : LockQueueProtocol(service, owner, pid, LockKeySet.NameOf(keys))
 {
     /// <summary>
     /// The number of entries that are read of those which are not shared. If they do not show whether the lock is free,

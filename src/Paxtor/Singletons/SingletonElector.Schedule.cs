@@ -75,7 +75,7 @@ internal sealed partial class SingletonElector
             if (due is null && !isOver)
                 LogOver(schedule, last);
             isOver = due is null;
-            (JobAttempt Attempt, DateTimeOffset At)? next = JobRules.Next(job, last, due, now);
+            (ScheduledAttempt Attempt, DateTimeOffset At)? next = JobRules.Next(job, last, due, now);
             if (next is not { } ready || ready.At > now)
             {
                 await WaitAsync(hold, last, due, next, now);
@@ -175,7 +175,12 @@ internal sealed partial class SingletonElector
     /// <param name="writer">The record of the singleton.</param>
     /// <param name="attempt">The last attempt.</param>
     /// <param name="closed">The record of a scheduled run with an end, which stops older nodes too.</param>
-    private async ValueTask<bool> GiveUpAsync(LockHold hold, StateWriter writer, JobAttempt attempt, RunRecord? closed)
+    private async ValueTask<bool> GiveUpAsync(
+        LockHold hold,
+        StateWriter writer,
+        ScheduledAttempt attempt,
+        RunRecord? closed
+    )
     {
         if (
             !await ChangeAsync(hold, j => rules.GiveUp(j, attempt))
@@ -197,7 +202,7 @@ internal sealed partial class SingletonElector
         LockHold hold,
         RunRecord last,
         DateTimeOffset? due,
-        (JobAttempt Attempt, DateTimeOffset At)? next,
+        (ScheduledAttempt Attempt, DateTimeOffset At)? next,
         DateTimeOffset now
     )
     {
@@ -227,7 +232,7 @@ internal sealed partial class SingletonElector
         LockHold hold,
         StateWriter writer,
         RunRecord last,
-        JobAttempt attempt,
+        ScheduledAttempt attempt,
         DateTimeOffset now
     )
     {
@@ -260,7 +265,7 @@ internal sealed partial class SingletonElector
         (TenureEndKind kind, Exception? error) = end;
         SingletonMetrics.Ran(registration, took, kind);
         now = JobRecord.Cut(locks.Loop.Time.GetUtcNow());
-        JobAttempt? after = rules.After(journal.Record, attempt, kind, stopping, now);
+        ScheduledAttempt? after = rules.After(journal.Record, attempt, kind, stopping, now);
         TimeSpan? pause = ReportEnd(hold, attempt, end, after?.RetryAt - now, took);
         if (after is null && isScheduled && !await RecordAsync(hold, writer, run with { Ended = now }))
             return TimeSpan.Zero;
@@ -275,7 +280,13 @@ internal sealed partial class SingletonElector
 
     /// <summary>Logs and counts the end of an attempt.</summary>
     /// <returns>The pause before the next tenure, or null when this node keeps the ownership.</returns>
-    private TimeSpan? ReportEnd(LockHold hold, JobAttempt attempt, TenureEnd end, TimeSpan? retryIn, TimeSpan took)
+    private TimeSpan? ReportEnd(
+        LockHold hold,
+        ScheduledAttempt attempt,
+        TenureEnd end,
+        TimeSpan? retryIn,
+        TimeSpan took
+    )
     {
         (LockKey key, string service) = (registration.Key, registration.Service.Name);
         if (end.Kind == TenureEndKind.Completed)

@@ -62,10 +62,10 @@ internal sealed class Batch
     /// <summary>Whether it only reads, and the routine of an earlier release has not locked the tables first.</summary>
     public bool MayMissRows => !Writes && Found.Length == Count;
 
-    /// <summary>The queues that it has left, for <see cref="QueueFloors"/>; null with earlier routines.</summary>
+    /// <summary>The queues that it has left, for <see cref="LockQueueFloors"/>; null with earlier routines.</summary>
     public byte[]? NewFloors => Found.ElementAtOrDefault(Count);
 
-    /// <summary>The <see cref="QueueFloors">floor</see> of each step, as the routine takes it. May be empty.</summary>
+    /// <summary>The <see cref="LockQueueFloors">floor</see> of each step, as the routine takes it. May be empty.</summary>
     public List<long> Floors { get; } = [];
 
     /// <summary>The steps that have a <see cref="Shortcut"/>.</summary>
@@ -90,7 +90,7 @@ internal sealed class Batch
     }
 
     /// <summary>Lets the steps that read or leave a lock's queue begin at its floor. After the last step.</summary>
-    public void UseFloors(QueueFloors known)
+    public void UseFloors(LockQueueFloors known)
     {
         for (int i = 0; i < Count; i++)
         {

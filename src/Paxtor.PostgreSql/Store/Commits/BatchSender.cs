@@ -18,7 +18,7 @@ internal sealed class BatchSender : IDisposable
     private readonly RequestQueue<BatchRequest> requests;
     private readonly BatchDelay delay;
     private readonly WriteFailures writeFailures;
-    private readonly QueueFloors floors = new();
+    private readonly LockQueueFloors floors = new();
 
     /// <summary>Called after each batch, with the most revisions that it may have made.</summary>
     private readonly Action<ChangeHint, int> onCommitted;

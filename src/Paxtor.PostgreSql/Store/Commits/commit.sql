@@ -7,7 +7,7 @@
 --   flush      one number: -1 if the batch may be answered before its flush, or the revision of such a batch, which
 --              this one flushes, or 0. See DeferredFlush.cs.
 --   floors     for each step, a revision below which its lock's queue has no entries, or 0. Only steps with a floor use
---              the index paxtor_kv_queue. The sign matters only to earlier routines. See QueueFloors.cs.
+--              the index paxtor_kv_queue. The sign matters only to earlier routines. See LockQueueFloors.cs.
 --   shortcuts  for each step, a faster way to run it, numbered from 1, or 0. See Shortcut.cs.
 --   reaches    for each step, the last step of the set that it begins, or the operand of another shortcut.
 --

@@ -50,7 +50,7 @@ internal sealed partial class ApplicationPool(ApplicationLogin login, ILogger lo
     {
         Task<object?>? roleQuery = lastRoleQuery;
         if (roleQuery is null || roleQuery.Exception is not null)
-            roleQuery = Connector.OnThreadAsync(ReadRole);
+            roleQuery = PrimaryConnector.OnThreadAsync(ReadRole);
         lastRoleQuery = roleQuery;
 
         NpgsqlConnection? own = null;
@@ -65,11 +65,11 @@ internal sealed partial class ApplicationPool(ApplicationLogin login, ILogger lo
         catch (PostgresException e) when (IsFull(e))
         {
             // The pool may have an idle connection. Otherwise the server may have a free one first.
-            Task<NpgsqlConnection?> idle = Connector.OnThreadAsync<NpgsqlConnection?>(() => Borrow(e.Message));
+            Task<NpgsqlConnection?> idle = PrimaryConnector.OnThreadAsync<NpgsqlConnection?>(() => Borrow(e.Message));
             bool isBorrowed = SucceedsWithin(idle, BorrowTimeout);
             if (isBorrowed)
                 return idle.Result!;
-            Connector.Abandon(idle);
+            PrimaryConnector.Abandon(idle);
             throw;
         }
         catch (Exception e)

@@ -21,7 +21,7 @@ internal sealed class ConnectionThread : LoopItem
 {
     private readonly EventLoop loop;
     private readonly EngineSettings settings;
-    private readonly Connector connector;
+    private readonly PrimaryConnector connector;
     private readonly ILogger log;
     private readonly Action<CallFailure?, string?> onCallEnded;
 
@@ -45,7 +45,7 @@ internal sealed class ConnectionThread : LoopItem
     public ConnectionThread(
         EventLoop loop,
         EngineSettings settings,
-        Connector connector,
+        PrimaryConnector connector,
         ILogger log,
         Action<CallFailure?, string?> onCallEnded
     )

@@ -15,7 +15,7 @@ internal sealed class StoreConnection : IDisposable
 
     private readonly EventLoop loop;
     private readonly EngineSettings settings;
-    private readonly Connector connector;
+    private readonly PrimaryConnector connector;
     private readonly ILogger log;
     private readonly ReconnectSchedule reconnects = new();
 
@@ -26,7 +26,7 @@ internal sealed class StoreConnection : IDisposable
     /// <summary>The callback of the call in flight; null if there is none.</summary>
     private Action<CallFailure?>? pendingCallback;
 
-    public StoreConnection(EventLoop loop, EngineSettings settings, Connector connector, ILogger log)
+    public StoreConnection(EventLoop loop, EngineSettings settings, PrimaryConnector connector, ILogger log)
     {
         this.loop = loop;
         this.settings = settings;

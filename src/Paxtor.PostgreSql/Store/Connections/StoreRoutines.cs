@@ -20,7 +20,7 @@ internal sealed class StoreRoutines : IDisposable
     private readonly NpgsqlConnection connection;
     private readonly string schema;
     private readonly bool hasOwnBackend;
-    private readonly QueueIndex queueIndex;
+    private readonly FloorIndex floorIndex;
     private NpgsqlCommand? commit;
     private NpgsqlCommand? readFiles;
     private NpgsqlCommand? renew;
@@ -35,7 +35,7 @@ internal sealed class StoreRoutines : IDisposable
         this.log = log;
         schema = Statements.Quote(settings.Schema);
         this.connection = connection;
-        queueIndex = new QueueIndex(schema, Run);
+        floorIndex = new FloorIndex(schema, Run);
         try
         {
             if (connection.PostgreSqlVersion.Major < OldestServer)
@@ -118,7 +118,7 @@ internal sealed class StoreRoutines : IDisposable
         Set(commit, 5, batch.Kinds);
         Set(commit, 6, batch.Modes);
         Set(commit, 7, batch.Jumps);
-        if (!queueIndex.MayUse(batch))
+        if (!floorIndex.MayUse(batch))
             batch.Floors.Clear();
         Set(commit, 8, batch.AllArgs());
         Set(commit, 9, batch.Keys);

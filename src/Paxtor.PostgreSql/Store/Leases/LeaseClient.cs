@@ -11,7 +11,7 @@ internal sealed partial class LeaseClient(
     BatchSender batches,
     LeaseRenewer renewer,
     ObservedLeases leases,
-    Connector connector,
+    PrimaryConnector connector,
     ILogger log
 )
 {

@@ -15,7 +15,7 @@ namespace Paxtor.PostgreSql;
 /// </remarks>
 internal sealed partial class NotificationListener(
     EngineSettings settings,
-    Connector connector,
+    PrimaryConnector connector,
     TimeProvider time,
     ILogger log,
     Action<bool> onListening,
@@ -44,7 +44,7 @@ internal sealed partial class NotificationListener(
             return;
         stopping = new CancellationTokenSource();
         // The spare is not reused, since the primary may have changed.
-        Connector.Abandon(run, mayBlock: false);
+        PrimaryConnector.Abandon(run, mayBlock: false);
         StartRun(stopping.Token);
     }
 
@@ -80,7 +80,7 @@ internal sealed partial class NotificationListener(
     public void Dispose()
     {
         _ = stopping?.CancelAsync();
-        Connector.Abandon(run, mayBlock: false);
+        PrimaryConnector.Abandon(run, mayBlock: false);
     }
 
     private void StartRun(CancellationToken stop)
@@ -98,7 +98,7 @@ internal sealed partial class NotificationListener(
             {
                 if (isPooled)
                     await vacuumRequests.WaitAsync(stop).ConfigureAwait(false);
-                connection = await Connector.OnThreadAsync(connector.Open).ConfigureAwait(false);
+                connection = await PrimaryConnector.OnThreadAsync(connector.Open).ConfigureAwait(false);
                 await ServeAsync(connection, stop).ConfigureAwait(false);
                 await connection.DisposeAsync().ConfigureAwait(false);
             }

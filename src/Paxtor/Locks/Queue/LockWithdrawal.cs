@@ -29,7 +29,7 @@ internal static class LockWithdrawal
     /// waits. If their turn has come in the store, it does neither, and the acquisition goes on to take its turn.
     /// </summary>
     public static async ValueTask<Withdrawal> RunAsync(
-        QueueProtocol acquisition,
+        LockQueueProtocol acquisition,
         ICoordinationStore store,
         LoopAutoResetEvent wake
     )

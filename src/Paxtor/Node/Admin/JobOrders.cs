@@ -15,14 +15,14 @@ internal static class JobOrders
 
     /// <summary>Reads all records of a job at one moment.</summary>
     /// <exception cref="ForeignValueException">Paxtor did not write one of them.</exception>
-    public static async ValueTask<StoredJob> ReadAsync(ICoordinationStore store, LockKey key)
+    public static async ValueTask<StoredScheduledJob> ReadAsync(ICoordinationStore store, LockKey key)
     {
         StateAddress address = new(key, IsSingleton: true);
         Operation[] reads = [Operation.Get(JobKeys.Record(key)), Operation.Get(address.Record), .. address.ReadOwner];
         if (reads.Any(r => r.Range.Start.Length > store.Limits.MaxKeyBytes))
-            return new StoredJob(null, new JobRecord(), null, null);
+            return new StoredScheduledJob(null, new JobRecord(), null, null);
         OperationResult[] read = (await store.CommitAsync(Transaction.Of(reads))).Results;
-        return new StoredJob(
+        return new StoredScheduledJob(
             read[0].First,
             JobRecordFormat.Decode(read[0].First),
             read[1].First is { } state ? StateRecord.Decode(state).ReadRun(state.Key) : null,
@@ -100,7 +100,7 @@ internal static class JobOrders
     private static async ValueTask<JobRecord> ChangeAsync(
         ICoordinationStore store,
         LockKey key,
-        Func<StoredJob, DateTimeOffset, JobRecord> change
+        Func<StoredScheduledJob, DateTimeOffset, JobRecord> change
     )
     {
         RetryBackoff backoff = new(store.Loop.Random);
@@ -109,7 +109,7 @@ internal static class JobOrders
         NoQuorumException? rejection = null;
         for (int tries = 0; tries < MaxTries; tries++)
         {
-            StoredJob stored = await ReadAsync(store, key);
+            StoredScheduledJob stored = await ReadAsync(store, key);
             JobRecord next = change(stored, JobRecord.Cut(store.Loop.Time.GetUtcNow()));
             if (ReferenceEquals(next, stored.Job))
                 return next;
@@ -152,4 +152,4 @@ internal static class JobOrders
 /// <param name="Job">Its record.</param>
 /// <param name="Run">Its last scheduled run; null if no node has recorded a schedule.</param>
 /// <param name="Leader">The node that owns it.</param>
-internal sealed record StoredJob(KeyValue? Item, JobRecord Job, RunRecord? Run, string? Leader);
+internal sealed record StoredScheduledJob(KeyValue? Item, JobRecord Job, RunRecord? Run, string? Leader);

@@ -74,7 +74,7 @@ internal sealed class ScheduledJobs : IScheduledJobs
 
     public async Task<ScheduledJobInfo> GetAsync(LockKey key, CancellationToken cancellationToken = default)
     {
-        (StoredJob stored, Schedule schedule) = await FindAsync(key, cancellationToken).ConfigureAwait(false);
+        (StoredScheduledJob stored, Schedule schedule) = await FindAsync(key, cancellationToken).ConfigureAwait(false);
         return ScheduledJobInfo.Of(key, schedule, stored.Run, stored.Job, stored.Leader);
     }
 
@@ -101,14 +101,14 @@ internal sealed class ScheduledJobs : IScheduledJobs
             cancellationToken
         );
 
-    private async Task<(StoredJob Stored, Schedule Schedule)> FindAsync(
+    private async Task<(StoredScheduledJob Stored, Schedule Schedule)> FindAsync(
         LockKey key,
         CancellationToken cancellationToken
     )
     {
         key.ThrowIfDefault();
         await node.WhenStartedAsync(cancellationToken).ConfigureAwait(false);
-        StoredJob stored = await node.OnStoreAsync(store => JobOrders.ReadAsync(store, key))
+        StoredScheduledJob stored = await node.OnStoreAsync(store => JobOrders.ReadAsync(store, key))
             .WaitAsync(cancellationToken)
             .ConfigureAwait(false);
         return (stored.Run?.Schedule ?? registered.GetValueOrDefault(key)) is { } schedule
@@ -126,7 +126,7 @@ internal sealed class ScheduledJobs : IScheduledJobs
         CancellationToken cancellationToken
     )
     {
-        (StoredJob stored, _) = await FindAsync(key, cancellationToken).ConfigureAwait(false);
+        (StoredScheduledJob stored, _) = await FindAsync(key, cancellationToken).ConfigureAwait(false);
         OperatorAudit audit = node.Admin.Audit(user);
         string change = $"{verb} the job {key}";
         // PostgreSQL and etcd would not check this.

@@ -36,10 +36,10 @@ internal sealed record JobRecord
     public (long Count, long Build) Starts { get; init; }
 
     /// <summary>The last attempt for a due time of the schedule.</summary>
-    public JobAttempt? Scheduled { get; init; }
+    public ScheduledAttempt? Scheduled { get; init; }
 
     /// <summary>The last attempt of a requested run, until that run is done with.</summary>
-    public JobAttempt? Extra { get; init; }
+    public ScheduledAttempt? Extra { get; init; }
 
     /// <summary>The history, newest first.</summary>
     public ImmutableArray<ScheduledJobRun> Runs { get; init; } = [];
@@ -63,15 +63,15 @@ internal sealed record JobRecord
     /// <summary>
     /// The last attempt of the run in a record; null if that run is not open, or an older node began it.
     /// </summary>
-    public JobAttempt? AttemptOf(RunRecord? run) =>
+    public ScheduledAttempt? AttemptOf(RunRecord? run) =>
         run is { IsOpen: true } && Scheduled?.Due == run.Due ? Scheduled : null;
 
-    public bool IsCancelled(JobAttempt attempt) =>
+    public bool IsCancelled(ScheduledAttempt attempt) =>
         Runs.Any(r =>
             r.Outcome == ScheduledJobOutcome.Cancelled && r.Due == attempt.Due && r.Trigger == attempt.Trigger
         );
 
-    public bool IsCancelled(RunRecord run) => IsCancelled(new JobAttempt(run.Due, ScheduledJobTrigger.Schedule));
+    public bool IsCancelled(RunRecord run) => IsCancelled(new ScheduledAttempt(run.Due, ScheduledJobTrigger.Schedule));
 
     public JobRecord WithStop(RunStop stop) => Stop < stop ? this with { Stop = stop } : this;
 
@@ -132,7 +132,7 @@ internal sealed record JobRecord
     }
 
     /// <summary>Changes the entry of an attempt in the history, if it is still there.</summary>
-    public JobRecord WithRun(JobAttempt attempt, Func<ScheduledJobRun, ScheduledJobRun> change)
+    public JobRecord WithRun(ScheduledAttempt attempt, Func<ScheduledJobRun, ScheduledJobRun> change)
     {
         for (int i = 0; i < Runs.Length; i++)
         {
@@ -157,7 +157,7 @@ internal enum RunStop
 /// <summary>The latest attempt of a run.</summary>
 /// <param name="Due">The due time of the run.</param>
 /// <param name="Trigger">Why it runs.</param>
-internal sealed record JobAttempt(DateTimeOffset Due, ScheduledJobTrigger Trigger)
+internal sealed record ScheduledAttempt(DateTimeOffset Due, ScheduledJobTrigger Trigger)
 {
     /// <summary>Its number, from 1.</summary>
     public int Number { get; init; } = 1;
@@ -175,7 +175,7 @@ internal sealed record JobAttempt(DateTimeOffset Due, ScheduledJobTrigger Trigge
     public bool Threw { get; init; }
 
     /// <summary>Returns the attempt after this one. The numbers stop at their maximum.</summary>
-    public JobAttempt Next() => new(Due, Trigger) { Number = Increment(Number), Counted = Increment(Counted) };
+    public ScheduledAttempt Next() => new(Due, Trigger) { Number = Increment(Number), Counted = Increment(Counted) };
 
     private static int Increment(int count) => count == int.MaxValue ? count : count + 1;
 }

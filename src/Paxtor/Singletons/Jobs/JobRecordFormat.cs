@@ -87,8 +87,8 @@ internal static class JobRecordFormat
             : job;
     }
 
-    private static void WriteAttempt(ProtoWriter writer, int field, JobAttempt? attempt) =>
-        new JobAttemptProto(StoredTime.Write(attempt?.Due), (int?)attempt?.Trigger ?? 0)
+    private static void WriteAttempt(ProtoWriter writer, int field, ScheduledAttempt? attempt) =>
+        new ScheduledAttemptProto(StoredTime.Write(attempt?.Due), (int?)attempt?.Trigger ?? 0)
         {
             Number = (ulong)(attempt?.Number ?? 0),
             Counted = (ulong)(attempt?.Counted ?? 0),
@@ -96,10 +96,10 @@ internal static class JobRecordFormat
             Threw = attempt?.Threw ?? false,
         }.Write(writer, field);
 
-    private static JobAttempt? ReadAttempt(ReadOnlySpan<byte> bytes)
+    private static ScheduledAttempt? ReadAttempt(ReadOnlySpan<byte> bytes)
     {
-        JobAttemptProto read = JobAttemptProto.Read(bytes);
-        JobAttempt attempt = new(StoredTime.Read(read.Due ?? 0), (ScheduledJobTrigger)(read.Trigger ?? 0))
+        ScheduledAttemptProto read = ScheduledAttemptProto.Read(bytes);
+        ScheduledAttempt attempt = new(StoredTime.Read(read.Due ?? 0), (ScheduledJobTrigger)(read.Trigger ?? 0))
         {
             Number = int.CreateSaturating(read.Number ?? 0),
             Counted = int.CreateSaturating(read.Counted ?? 1),

@@ -15,10 +15,11 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
     public const string InterruptedError = "Its node crashed or lost the leadership during the run.";
 
     /// <summary>Whether an attempt that has not completed was the last that <c>MaxRetries</c> allows.</summary>
-    public bool IsExhausted(JobAttempt attempt) => AllowsRetries && options.RetryPolicy.IsExhaustedBy(attempt.Counted);
+    public bool IsExhausted(ScheduledAttempt attempt) =>
+        AllowsRetries && options.RetryPolicy.IsExhaustedBy(attempt.Counted);
 
     /// <summary>Whether another attempt follows one that has not completed.</summary>
-    public bool IsRetried(JobAttempt attempt) => AllowsRetries && !IsExhausted(attempt);
+    public bool IsRetried(ScheduledAttempt attempt) => AllowsRetries && !IsExhausted(attempt);
 
     private bool AllowsRetries => options.WhenInterrupted == LateRun.Run;
 
@@ -27,25 +28,25 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
     /// <paramref name="due"/> is the due time of the next scheduled run, if there is one.
     /// What has been ready longest goes first, so neither requests nor a job that overruns starve the other.
     /// </remarks>
-    public static (JobAttempt Attempt, DateTimeOffset At)? Next(
+    public static (ScheduledAttempt Attempt, DateTimeOffset At)? Next(
         JobRecord job,
         RunRecord last,
         DateTimeOffset? due,
         DateTimeOffset now
     )
     {
-        (JobAttempt Attempt, DateTimeOffset At)? extra = NextExtra(job, now);
+        (ScheduledAttempt Attempt, DateTimeOffset At)? extra = NextExtra(job, now);
         if (job.IsPaused)
         {
             // An operator may run a paused job, but a pause must stop a run that keeps failing.
-            JobAttempt? attempt = extra?.Attempt;
+            ScheduledAttempt? attempt = extra?.Attempt;
             bool isFirstManualAttempt = attempt?.Trigger == ScheduledJobTrigger.Manual && attempt.Counted == 1;
             return isFirstManualAttempt ? extra : null;
         }
 
         if (due is null)
             return extra;
-        (JobAttempt Attempt, DateTimeOffset At) scheduled = NextScheduled(job, last, due.Value, now);
+        (ScheduledAttempt Attempt, DateTimeOffset At) scheduled = NextScheduled(job, last, due.Value, now);
         return extra?.At < scheduled.At ? extra : scheduled;
     }
 
@@ -65,7 +66,7 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
     }
 
     /// <summary>Records the start of an attempt, with the back-off that applies if its node crashes.</summary>
-    public JobRecord Begin(JobRecord job, JobAttempt attempt, string node, DateTimeOffset now)
+    public JobRecord Begin(JobRecord job, ScheduledAttempt attempt, string node, DateTimeOffset now)
     {
         ScheduledJobRun run = new()
         {
@@ -76,7 +77,7 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
             Attempt = attempt.Number,
             Node = node,
         };
-        JobAttempt ifLost = attempt with { RetryAt = RetryTime(job, attempt, AttemptOutcome.Lost, now) };
+        ScheduledAttempt ifLost = attempt with { RetryAt = RetryTime(job, attempt, AttemptOutcome.Lost, now) };
         job = With(job, ifLost) with { Runs = [run, .. job.Runs], Stop = RunStop.None };
         if (job.Runs.Length > JobRecord.MaxRuns)
             job = job.WithShorterHistory();
@@ -88,7 +89,13 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
     }
 
     /// <summary>Returns an attempt as it is after its end. Null if it has completed.</summary>
-    public JobAttempt? After(JobRecord job, JobAttempt attempt, TenureEndKind end, bool isShutdown, DateTimeOffset now)
+    public ScheduledAttempt? After(
+        JobRecord job,
+        ScheduledAttempt attempt,
+        TenureEndKind end,
+        bool isShutdown,
+        DateTimeOffset now
+    )
     {
         if (end == TenureEndKind.Completed)
             return null;
@@ -107,7 +114,13 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
     }
 
     /// <summary>Records the end of an attempt, given the result of <see cref="After"/>.</summary>
-    public JobRecord End(JobRecord job, JobAttempt attempt, JobAttempt? after, TimeSpan took, Exception? error)
+    public JobRecord End(
+        JobRecord job,
+        ScheduledAttempt attempt,
+        ScheduledAttempt? after,
+        TimeSpan took,
+        Exception? error
+    )
     {
         ScheduledJobOutcome outcome =
             after is null ? ScheduledJobOutcome.Succeeded
@@ -129,7 +142,7 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
     }
 
     /// <summary>Records that no attempt follows one that has not completed.</summary>
-    public JobRecord GiveUp(JobRecord job, JobAttempt attempt)
+    public JobRecord GiveUp(JobRecord job, ScheduledAttempt attempt)
     {
         if (IsExhausted(attempt) && !attempt.Threw && !job.IsCancelled(attempt))
             job = job.WithRun(attempt, static run =>
@@ -165,34 +178,34 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
         return hasJustEnded ? latest.Started : null;
     }
 
-    private static (JobAttempt Attempt, DateTimeOffset At) NextScheduled(
+    private static (ScheduledAttempt Attempt, DateTimeOffset At) NextScheduled(
         JobRecord job,
         RunRecord last,
         DateTimeOffset due,
         DateTimeOffset now
     )
     {
-        JobAttempt first = new(due, ScheduledJobTrigger.Schedule);
+        ScheduledAttempt first = new(due, ScheduledJobTrigger.Schedule);
         bool isRetry = last.IsOpen && due == last.Due;
         if (!isRetry)
             return (first, last.Following < due ? last.Following.Value : due);
-        JobAttempt previous = job.AttemptOf(last) ?? first;
+        ScheduledAttempt previous = job.AttemptOf(last) ?? first;
         return (previous.Next(), previous.RetryAt ?? now);
     }
 
     /// <summary>Returns the next attempt outside the schedule: a requested run, or else the retry of one.</summary>
-    private static (JobAttempt Attempt, DateTimeOffset At)? NextExtra(JobRecord job, DateTimeOffset now)
+    private static (ScheduledAttempt Attempt, DateTimeOffset At)? NextExtra(JobRecord job, DateTimeOffset now)
     {
         if (job.Request is not null && job.RequestedAt is not null)
         {
             DateTimeOffset requestedAt = job.RequestedAt.Value;
-            return (new JobAttempt(requestedAt, job.Request.Value), requestedAt < now ? requestedAt : now);
+            return (new ScheduledAttempt(requestedAt, job.Request.Value), requestedAt < now ? requestedAt : now);
         }
 
         return job.Extra is null ? null : (job.Extra.Next(), job.Extra.RetryAt ?? job.Extra.Due);
     }
 
-    private static JobRecord With(JobRecord job, JobAttempt attempt)
+    private static JobRecord With(JobRecord job, ScheduledAttempt attempt)
     {
         if (attempt.Trigger == ScheduledJobTrigger.Schedule)
             return job with { Scheduled = attempt };
@@ -200,7 +213,12 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
     }
 
     /// <summary>Returns the time before which no node retries an attempt; null if none ever does.</summary>
-    private DateTimeOffset? RetryTime(JobRecord job, JobAttempt attempt, AttemptOutcome outcome, DateTimeOffset now)
+    private DateTimeOffset? RetryTime(
+        JobRecord job,
+        ScheduledAttempt attempt,
+        AttemptOutcome outcome,
+        DateTimeOffset now
+    )
     {
         if (!AllowsRetries)
             return null;
@@ -210,7 +228,7 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
     }
 
     /// <summary>Counts the failed attempts of other runs since the last success.</summary>
-    private static int EarlierFailures(JobRecord job, JobAttempt attempt) =>
+    private static int EarlierFailures(JobRecord job, ScheduledAttempt attempt) =>
         job
             .Runs.TakeWhile(static r => r.Outcome != ScheduledJobOutcome.Succeeded)
             .Count(r => r.Outcome == ScheduledJobOutcome.Failed && r.Due != attempt.Due);

@@ -19,7 +19,7 @@ namespace Paxtor.Hosting;
 internal sealed class RunMonitor(
     EventLoop loop,
     SingletonRegistration job,
-    JobAttempt attempt,
+    ScheduledAttempt attempt,
     TimeSpan? untilNext,
     ILogger log
 )
@@ -39,7 +39,7 @@ internal sealed class RunMonitor(
     /// <summary>The age of the run at which it is reported next. It doubles, so a hang cannot flood the log.</summary>
     private TimeSpan reportAt = untilNext < LongRun ? untilNext.Value + SingletonPlan.Grace : LongRun;
 
-    public JobAttempt Attempt => attempt;
+    public ScheduledAttempt Attempt => attempt;
 
     /// <summary>See <see cref="SingletonTenure.Interrupted"/>.</summary>
     public CancellationToken Interrupted => interruption.Token;

@@ -40,7 +40,7 @@ public sealed class JobControlTests
         };
         JobRecord kept = running.WithStop(RunStop.Cancelled).WithoutRunning(null).Within(running.Encode().Length);
         Assert.True(
-            JobRecordFormat.Decode(kept.Encode()).IsCancelled(new JobAttempt(due, ScheduledJobTrigger.Schedule))
+            JobRecordFormat.Decode(kept.Encode()).IsCancelled(new ScheduledAttempt(due, ScheduledJobTrigger.Schedule))
         );
     }
 

@@ -173,7 +173,7 @@ public sealed class DataSourceTests(DataSourceTests.Secured secured) : IClassFix
         using FaultyLink link = new(server.Port);
         string text = $"{account.ConnectionString};Password=first;Port={link.Port}";
         EngineSettings settings = new([() => NpgsqlDataSource.Create(text)], null, "db", "paxtor", "c", Wait.Limit);
-        using Connector connector = new(settings, new RacingClock(60), NullLogger.Instance);
+        using PrimaryConnector connector = new(settings, new RacingClock(60), NullLogger.Instance);
         Assert.Throws<PostgresException>(connector.Open);
 
         NpgsqlConnection[] requests =

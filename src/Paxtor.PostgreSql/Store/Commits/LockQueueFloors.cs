@@ -14,7 +14,7 @@ namespace Paxtor.PostgreSql;
 /// passes over both kinds. So the check that one kind is absent uses no floor: it must stay cheap among many.</para>
 /// </remarks>
 [OnLoop]
-internal sealed class QueueFloors
+internal sealed class LockQueueFloors
 {
     /// <summary>With more, all are forgotten, which costs each lock one pair at the full price.</summary>
     public const int MaxQueues = 4096;

@@ -9,7 +9,7 @@ namespace Paxtor.PostgreSql;
 /// token, a row has refused that. The writes are those that the server counts for each table, because the row count of
 /// a command misses what CTEs, functions and triggers do.
 /// </remarks>
-internal sealed class GuardedCommand
+internal sealed class FencedCommand
 {
     /// <summary>Stands for the row count of the command among the counts of the tables.</summary>
     private const string RowCount = "";
@@ -32,7 +32,7 @@ internal sealed class GuardedCommand
     private readonly Action? resetParameters;
 
     /// <exception cref="ArgumentException">The command cannot be guarded.</exception>
-    private GuardedCommand(NpgsqlCommand command, GuardedSql sql, long token)
+    private FencedCommand(NpgsqlCommand command, GuardedSql sql, long token)
     {
         if (!sql.UsesToken)
             throw new ArgumentException(
@@ -75,10 +75,10 @@ internal sealed class GuardedCommand
         string text = command.CommandText;
         GuardedSql sql = new(text);
         if (sql.FindCommitted() is not var (begin, body))
-            return await new GuardedCommand(command, sql, held.Token)
+            return await new FencedCommand(command, sql, held.Token)
                 .ExecuteAsync(cancellationToken)
                 .ConfigureAwait(false);
-        GuardedCommand guarded = new(command, new GuardedSql(text[body]), held.Token);
+        FencedCommand guarded = new(command, new GuardedSql(text[body]), held.Token);
         held.WarnOfGuardedWrite(
             "A statement of ExecuteNonQueryAsync(held) ends with COMMIT, which takes further round trips. Remove BEGIN "
                 + "and COMMIT, since the statement is atomic without them, or guard a transaction with GuardAsync."

@@ -2,12 +2,12 @@ namespace Paxtor.PostgreSql;
 
 /// <summary>
 /// Finds out whether PostgreSQL can use the index <c>paxtor_kv_queue</c>. Until then, a step with a
-/// <see cref="QueueFloors">floor</see> would read the whole table. On the thread of one connection.
+/// <see cref="LockQueueFloors">floor</see> would read the whole table. On the thread of one connection.
 /// </summary>
 /// <remarks>The planner may ignore a new index until all transactions that wrote before it have ended.</remarks>
 /// <param name="schema">The quoted schema.</param>
 /// <param name="run">Runs a query, and returns its value.</param>
-internal sealed class QueueIndex(string schema, Func<string, object?> run)
+internal sealed class FloorIndex(string schema, Func<string, object?> run)
 {
     private const int BatchesPerCheck = 100;
 

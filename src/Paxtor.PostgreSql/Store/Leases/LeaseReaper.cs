@@ -8,7 +8,7 @@ namespace Paxtor.PostgreSql;
 /// <summary>Revokes the leases that <see cref="ObservedLeases"/> finds expired. Every node does.</summary>
 /// <remarks>The node's view may be stale, so the server revokes a lease only if it was not renewed since.</remarks>
 [OnLoop]
-internal sealed partial class LeaseExpiry : IDisposable
+internal sealed partial class LeaseReaper : IDisposable
 {
     private readonly EventLoop loop;
     private readonly ObservedLeases leases;
@@ -17,14 +17,14 @@ internal sealed partial class LeaseExpiry : IDisposable
     private readonly ILogger log;
     private readonly LoopTimer timer;
 
-    public LeaseExpiry(EventLoop loop, ObservedLeases leases, LeaseClient client, PollSchedule polls, ILogger log)
+    public LeaseReaper(EventLoop loop, ObservedLeases leases, LeaseClient client, PollSchedule polls, ILogger log)
     {
         this.loop = loop;
         this.leases = leases;
         this.client = client;
         this.polls = polls;
         this.log = log;
-        timer = loop.CreateTimer(static s => ((LeaseExpiry)s!).RevokeExpired(), this);
+        timer = loop.CreateTimer(static s => ((LeaseReaper)s!).RevokeExpired(), this);
     }
 
     /// <summary>Takes the leases of a poll.</summary>

@@ -13,7 +13,7 @@ namespace Paxtor.PostgreSql;
 /// Npgsql tries several hosts in turn, and waits for the timeout of each silent one. So each host has its own data
 /// source here, and the attempts overlap.
 /// </remarks>
-internal sealed class Connector(EngineSettings settings, TimeProvider time, ILogger log) : IDisposable
+internal sealed class PrimaryConnector(EngineSettings settings, TimeProvider time, ILogger log) : IDisposable
 {
     /// <summary>How long one host may take before the next is tried too.</summary>
     private static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(300);

@@ -16,7 +16,7 @@ namespace Paxtor.Locks;
 /// which is most common and must be fast. <see cref="LockSetAcquisition"/> is for all others.
 /// </remarks>
 [OnLoop]
-internal abstract class QueueProtocol(LockService service, LockOwnerState? owner, Pid pid, LockKey key)
+internal abstract class LockQueueProtocol(LockService service, LockOwnerState? owner, Pid pid, LockKey key)
     : LockAcquisition(service, owner, pid, key)
 {
     /// <summary>The state of an entry that was just put into its queue.</summary>
