@@ -506,7 +506,11 @@ internal sealed partial class ProcessRuntime
         return Declarations.ReadSpec(kind.Name, bytes.Written);
     }
 
-    private void ThrowIfStopping() => ObjectDisposedException.ThrowIf(stopping, typeof(PaxtorNode));
+    private void ThrowIfStopping()
+    {
+        if (stopping)
+            throw new ObjectDisposedException("Paxtor.PaxtorNode");
+    }
 
     // Endpoints.
 
