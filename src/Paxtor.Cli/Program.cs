@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
-using Paxtor.Cli;
 using Paxtor.Cli.Commands;
+using Paxtor.Cli.Printing;
 using Paxtor.Cli.Running;
 
 if (args is [GuardProcess.Name, var channel])

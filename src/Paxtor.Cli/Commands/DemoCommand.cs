@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Paxtor.Cli.Demo;
+using Paxtor.Cli.Printing;
 using Paxtor.Etcd;
 using Paxtor.PostgreSql;
 

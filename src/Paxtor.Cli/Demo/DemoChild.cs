@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
+using Paxtor.Cli.Printing;
 using Paxtor.Cli.Running;
 
 namespace Paxtor.Cli.Demo;

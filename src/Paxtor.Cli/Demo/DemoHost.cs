@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Paxtor.Cli.Printing;
 
 namespace Paxtor.Cli.Demo;
 

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Paxtor.Cli.Printing;
 using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Cli.Demo;

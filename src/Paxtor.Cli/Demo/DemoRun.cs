@@ -1,4 +1,4 @@
-using Paxtor.Cli.Commands;
+using Paxtor.Cli.Printing;
 
 namespace Paxtor.Cli.Demo;
 

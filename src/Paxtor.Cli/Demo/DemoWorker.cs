@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging.Abstractions;
+using Paxtor.Cli.Printing;
 using Paxtor.Foundation.Files;
 
 namespace Paxtor.Cli.Demo;

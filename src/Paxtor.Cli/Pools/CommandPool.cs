@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging.Abstractions;
+using Paxtor.Cli.Printing;
 using Paxtor.Cli.Running;
 using Paxtor.Pool.Workers;
 
@@ -24,7 +25,7 @@ internal static class CommandPool
         options.StartFailed = failure =>
         {
             if (!cancellationToken.IsCancellationRequested && reported.TryAdd((failure.Host, failure.Reason), true))
-                Commands.Output.Warn($"{failure.Host} was skipped: {failure.Reason}");
+                Output.Warn($"{failure.Host} was skipped: {failure.Reason}");
         };
         if (ProgressLine.CanBeShown)
             options.Progress = new CopyLines();
@@ -50,6 +51,6 @@ internal static class CommandPool
     private sealed class CopyLines : IProgress<PoolCopyProgress>
     {
         public void Report(PoolCopyProgress value) =>
-            Console.Error.WriteLine($"\r\e[Kpaxtor: {Commands.Output.Diagnostic(value.ToString())}");
+            Console.Error.WriteLine($"\r\e[Kpaxtor: {Output.Diagnostic(value.ToString())}");
     }
 }

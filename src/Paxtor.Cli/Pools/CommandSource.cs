@@ -1,5 +1,6 @@
 using System.Runtime.Versioning;
 using Paxtor.Cli.Commands;
+using Paxtor.Cli.Printing;
 
 namespace Paxtor.Cli.Pools;
 
@@ -90,7 +91,7 @@ internal sealed class CommandSource(MapPlan options)
         if (blanked is [] || !filling.Values.Any(static v => v.Contains('\n', StringComparison.Ordinal)))
             return blanked.Any(Take);
         bool isDone = blanked.Any(s => completed.Has(s, filling.Number) && Take(s));
-        Commands.Output.Warn(
+        Output.Warn(
             $"input {filling.Number} has a line break where the job log has a blank, as older releases write it. "
                 + (isDone ? "Skipping it, since its number matches. To run it, remove that line." : "Running it.")
         );

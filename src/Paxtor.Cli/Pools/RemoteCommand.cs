@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.IO.Pipes;
 using System.Text;
-using Paxtor.Cli.Commands;
+using Paxtor.Cli.Printing;
 using Paxtor.Cli.Running;
 using Paxtor.Foundation.Unix;
 
@@ -64,7 +64,7 @@ internal static class RemoteCommand
             }
             catch (JobLostException e)
             {
-                Commands.Output.Warn(e.Message);
+                Output.Warn(e.Message);
                 return ExitCodes.Fatal;
             }
         }

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using Paxtor.Cli.Printing;
 using Paxtor.Foundation.Boundary;
 using Paxtor.Foundation.Unix;
 
@@ -73,7 +74,7 @@ internal sealed class GuardedCommand(IReadOnlyList<string> command, IReadOnlyDic
     /// <summary>Says that a command cannot be started, and returns the exit code for that.</summary>
     public static int CannotRun(string program, int error, string reason)
     {
-        Console.Error.WriteLine(Commands.Output.Diagnostic(CannotRunMessage(program, reason)));
+        Console.Error.WriteLine(Output.Diagnostic(CannotRunMessage(program, reason)));
         return CannotRunCode(error);
     }
 

@@ -1,4 +1,4 @@
-using Paxtor.Cli.Commands;
+using Paxtor.Cli.Printing;
 using Paxtor.Foundation.Unix;
 using Paxtor.Pool.Workers;
 

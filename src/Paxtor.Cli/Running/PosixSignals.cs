@@ -1,3 +1,4 @@
+using Paxtor.Cli.Printing;
 using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Cli.Running;

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using Microsoft.Extensions.Logging;
+using Paxtor.Cli.Printing;
 using Paxtor.Node;
 using Paxtor.Transport;
 

@@ -1,4 +1,5 @@
 using Npgsql;
+using Paxtor.Cli.Printing;
 using Paxtor.Etcd;
 using Paxtor.PostgreSql;
 

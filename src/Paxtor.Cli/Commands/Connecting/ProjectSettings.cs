@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Microsoft.Extensions.Configuration;
 using Npgsql;
+using Paxtor.Cli.Printing;
 using Paxtor.Foundation.Text;
 using Paxtor.Hosting;
 using Paxtor.Node;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Paxtor.Cli.Printing;
 
 namespace Paxtor.Cli.Commands;
 

@@ -1,3 +1,4 @@
+using Paxtor.Cli.Printing;
 using Paxtor.Node;
 
 namespace Paxtor.Cli.Commands;

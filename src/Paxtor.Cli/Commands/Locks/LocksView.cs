@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using Paxtor.Cli.Printing;
 using Paxtor.Locks;
 
 namespace Paxtor.Cli.Commands;

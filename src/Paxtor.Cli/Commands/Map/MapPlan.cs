@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Runtime.Versioning;
 using Paxtor.Cli.Pools;
+using Paxtor.Cli.Printing;
 using Paxtor.Cli.Running;
 using Paxtor.Pool.Workers;
 

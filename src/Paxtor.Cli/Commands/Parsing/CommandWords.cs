@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
+using Paxtor.Cli.Printing;
 
 namespace Paxtor.Cli.Commands;
 

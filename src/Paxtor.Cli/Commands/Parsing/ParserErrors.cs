@@ -1,4 +1,5 @@
 using System.Text;
+using Paxtor.Cli.Printing;
 using Paxtor.Foundation.Text;
 
 namespace Paxtor.Cli.Commands;

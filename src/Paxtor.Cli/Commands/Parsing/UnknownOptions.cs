@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Invocation;
 using System.CommandLine.Parsing;
+using Paxtor.Cli.Printing;
 using Paxtor.Foundation.Text;
 
 namespace Paxtor.Cli.Commands;

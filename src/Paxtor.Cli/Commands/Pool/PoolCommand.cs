@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Paxtor.Cli.Pools;
+using Paxtor.Cli.Printing;
 using Paxtor.Pools;
 
 namespace Paxtor.Cli.Commands;

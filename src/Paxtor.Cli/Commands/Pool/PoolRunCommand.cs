@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Paxtor.Cli.Pools;
+using Paxtor.Cli.Printing;
 using Paxtor.Cli.Running;
 using Paxtor.Foundation.Unix;
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Microsoft.Extensions.Logging;
 using Paxtor.Cli.Pools;
+using Paxtor.Cli.Printing;
 using Paxtor.Pool.Workers;
 
 namespace Paxtor.Cli.Commands;

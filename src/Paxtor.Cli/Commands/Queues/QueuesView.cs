@@ -1,4 +1,5 @@
 using System.Text;
+using Paxtor.Cli.Printing;
 using Paxtor.JobQueues;
 using Paxtor.Store;
 

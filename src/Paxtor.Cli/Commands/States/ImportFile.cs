@@ -1,5 +1,6 @@
 using System.Text;
 using Microsoft.Win32.SafeHandles;
+using Paxtor.Cli.Printing;
 using Paxtor.Node;
 using Paxtor.State;
 

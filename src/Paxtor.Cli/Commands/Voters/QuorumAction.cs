@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Paxtor.Cli.Printing;
 using Paxtor.Node;
 using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Membership;

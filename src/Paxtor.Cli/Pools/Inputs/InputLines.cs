@@ -1,4 +1,5 @@
 using System.Text;
+using Paxtor.Cli.Printing;
 
 namespace Paxtor.Cli.Pools;
 
@@ -152,7 +153,7 @@ internal static class InputLines
             if (line.Text.Length > UsualBytes && !isWarned)
             {
                 isWarned = true;
-                Commands.Output.Warn($"{name} has a line of more than 16 MiB. To pass data to commands, use --pipe.");
+                Output.Warn($"{name} has a line of more than 16 MiB. To pass data to commands, use --pipe.");
             }
 
             yield return line.Text.Contains('\0', StringComparison.Ordinal) ? throw HasNull() : line;

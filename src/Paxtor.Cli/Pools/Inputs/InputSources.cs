@@ -1,5 +1,6 @@
 using System.Runtime.Versioning;
-using Paxtor.Cli.Commands;
+using Paxtor.Cli.Files;
+using Paxtor.Cli.Printing;
 
 namespace Paxtor.Cli.Pools;
 

@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Runtime.Versioning;
+using Paxtor.Cli.Files;
 
 namespace Paxtor.Cli.Pools;
 

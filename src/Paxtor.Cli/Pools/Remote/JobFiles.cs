@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.IO.Enumeration;
 using System.Runtime.Versioning;
+using Paxtor.Cli.Files;
 using Paxtor.Cli.Running;
 
 namespace Paxtor.Cli.Pools;

@@ -1,6 +1,8 @@
 using System.Runtime.Versioning;
 using System.Text;
 using Paxtor.Cli.Commands;
+using Paxtor.Cli.Files;
+using Paxtor.Cli.Printing;
 using Paxtor.Foundation.Text;
 
 namespace Paxtor.Cli.Pools;
@@ -105,16 +107,16 @@ internal sealed class RemoteMap(CommandMap map, MapPlan options, PoolOptions set
             if (answer is null || answer.Length != length)
             {
                 string why = one.Error?.Message ?? "a part of its output did not reach this machine.";
-                string text = Commands.Output.Shorten(ByteText.ToText(ShellCommand.InSlot(one.Input.Text, end.Slot)));
+                string text = Output.Shorten(ByteText.ToText(ShellCommand.InSlot(one.Input.Text, end.Slot)));
                 running.Write(
                     isError: true,
-                    Encoding.UTF8.GetBytes($"paxtor: {VisibleText.Line(text)}: {Commands.Output.Diagnostic(why)}\n")
+                    Encoding.UTF8.GetBytes($"paxtor: {VisibleText.Line(text)}: {Output.Diagnostic(why)}\n")
                 );
                 end = end with { Code = ExitCodes.Fatal };
             }
 
             if (end.LackedShell && !hasWarned)
-                Commands.Output.Warn(CallerShell.Lacking(HostOf(one.Node!), options.Settings.Shell));
+                Output.Warn(CallerShell.Lacking(HostOf(one.Node!), options.Settings.Shell));
             hasWarned |= end.LackedShell;
             map.Take(running.Output, end with { Host = one.Node is { } node ? HostOf(node) : CommandEnd.Here });
         }

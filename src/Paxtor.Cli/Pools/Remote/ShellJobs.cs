@@ -1,5 +1,6 @@
 using System.Runtime.Versioning;
 using System.Text;
+using Paxtor.Cli.Printing;
 using Paxtor.Cli.Running;
 
 namespace Paxtor.Cli.Pools;

@@ -1,4 +1,5 @@
 using System.Runtime.Versioning;
+using Paxtor.Cli.Files;
 
 namespace Paxtor.Cli.Pools;
 

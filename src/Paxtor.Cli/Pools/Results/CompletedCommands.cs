@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using Paxtor.Cli.Printing;
 
 namespace Paxtor.Cli.Pools;
 
@@ -142,7 +143,7 @@ internal sealed class CompletedCommands
             line is ['\xFF', '\xFE', ..] or ['\xFE', '\xFF', ..]
                 ? "it is UTF-16. Save it as UTF-8"
                 : $"line {number} lacks the {Columns} tab-separated columns of a job log: "
-                    + $"'{Commands.Output.Shorten(ByteText.ToText(line))}'. Name another file, or remove that line"
+                    + $"'{Output.Shorten(ByteText.ToText(line))}'. Name another file, or remove that line"
         );
 
     private int FirstFrom(Entry wanted)

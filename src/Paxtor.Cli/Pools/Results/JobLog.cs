@@ -1,4 +1,5 @@
 using System.Globalization;
+using Paxtor.Cli.Files;
 
 namespace Paxtor.Cli.Pools;
 

@@ -1,4 +1,5 @@
 using Microsoft.Win32.SafeHandles;
+using Paxtor.Cli.Files;
 using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Cli.Pools;

@@ -1,6 +1,8 @@
 using System.Globalization;
 using System.Runtime.Versioning;
 using System.Text;
+using Paxtor.Cli.Files;
+using Paxtor.Cli.Printing;
 using Paxtor.Foundation.Text;
 
 namespace Paxtor.Cli.Pools;

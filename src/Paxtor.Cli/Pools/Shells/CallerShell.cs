@@ -1,4 +1,4 @@
-using Paxtor.Cli.Commands;
+using Paxtor.Cli.Printing;
 using Paxtor.Cli.Running;
 using Paxtor.Foundation.Unix;
 

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Runtime.InteropServices;
+using Paxtor.Cli.Files;
 using Paxtor.Cli.Running;
 using Paxtor.Foundation.Unix;
 

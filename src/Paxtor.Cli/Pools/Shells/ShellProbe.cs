@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using Microsoft.Win32.SafeHandles;
+using Paxtor.Cli.Files;
 using Paxtor.Cli.Running;
 using Paxtor.Foundation.Unix;
 

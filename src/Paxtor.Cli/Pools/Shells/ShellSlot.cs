@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Globalization;
 using System.Runtime.Versioning;
+using Paxtor.Cli.Files;
 using Paxtor.Cli.Running;
 using Paxtor.Foundation.Unix;
 

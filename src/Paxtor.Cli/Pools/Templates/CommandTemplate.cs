@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using Paxtor.Cli.Printing;
 
 namespace Paxtor.Cli.Pools;
 
@@ -72,7 +73,7 @@ internal sealed partial class CommandTemplate
         string command = layout.Fill(filling, (value, placeholder, place) =>
             (MayBeEvaluated(value) ? null : place.Write(value, Assign))
             ?? throw new CommandRefusedException(
-                $"the input {Commands.Output.Shorten(ByteText.ToText(ShellWords.Quote(value)))} cannot be quoted where "
+                $"the input {Output.Shorten(ByteText.ToText(ShellWords.Quote(value)))} cannot be quoted where "
                     + $"{ByteText.ToText(placeholder.Text)} stands, so the shell could run a part of it. Arithmetic "
                     + "takes only plain values; elsewhere, move the placeholder to an argument or a variable."
             )

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Globalization;
 using System.Runtime.InteropServices;
+using Paxtor.Cli.Printing;
 using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Unix;
 using Paxtor.Locks;

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Globalization;
+using Paxtor.Cli.Printing;
 using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Unix;
 

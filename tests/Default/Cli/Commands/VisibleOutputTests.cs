@@ -1,6 +1,7 @@
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Paxtor.Cli.Commands;
+using Paxtor.Cli.Printing;
 using Paxtor.Node;
 
 namespace Paxtor.Cli.Tests.Commands;

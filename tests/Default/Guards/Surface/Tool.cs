@@ -1,4 +1,4 @@
-using Paxtor.Cli;
+using Paxtor.Cli.Printing;
 
 namespace Paxtor.Surface.Tests;
 

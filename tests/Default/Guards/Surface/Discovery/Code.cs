@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Reflection.Emit;
 using System.Text.RegularExpressions;
-using Paxtor.Cli;
+using Paxtor.Cli.Printing;
 
 namespace Paxtor.Surface.Tests.Discovery;
 

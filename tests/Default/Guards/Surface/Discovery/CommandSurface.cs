@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Completions;
-using Paxtor.Cli;
 using Paxtor.Cli.Commands;
+using Paxtor.Cli.Printing;
 
 namespace Paxtor.Surface.Tests.Discovery;
 

@@ -1,5 +1,6 @@
 using Paxtor.Cli.Commands;
 using Paxtor.Cli.Pools;
+using Paxtor.Cli.Printing;
 using Paxtor.JobQueues;
 
 namespace Paxtor.Surface.Tests.Discovery;

@@ -1,8 +1,8 @@
 using System.Runtime.InteropServices;
-using Paxtor.Cli.Pools;
+using Paxtor.Cli.Files;
 using Paxtor.Foundation.Unix;
 
-namespace Paxtor.Cli.Commands;
+namespace Paxtor.Cli.Printing;
 
 /// <summary>
 /// The standard output of commands that print a result. It remembers the first failed write and drops the later ones,

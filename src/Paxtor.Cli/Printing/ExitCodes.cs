@@ -1,4 +1,4 @@
-namespace Paxtor.Cli;
+namespace Paxtor.Cli.Printing;
 
 /// <summary>
 /// The exit codes of <c>paxtor</c>, unless it returns that of the command that it ran. The numbers are those of BSD's

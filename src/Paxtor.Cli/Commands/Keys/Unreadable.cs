@@ -1,3 +1,4 @@
+using Paxtor.Cli.Printing;
 using Paxtor.Coordination;
 using Paxtor.Locks;
 using Paxtor.Names;

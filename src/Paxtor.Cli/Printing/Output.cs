@@ -4,7 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using Paxtor.Foundation.Text;
 
-namespace Paxtor.Cli.Commands;
+namespace Paxtor.Cli.Printing;
 
 /// <summary>
 /// Prints the results of commands: tables for people, JSON for programs. Invisible characters are escaped.

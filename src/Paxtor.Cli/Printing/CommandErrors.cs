@@ -4,7 +4,7 @@ using Paxtor.Foundation.Unix;
 using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.Storage;
 
-namespace Paxtor.Cli.Commands;
+namespace Paxtor.Cli.Printing;
 
 /// <summary>
 /// Prints errors that a user can correct as one line on standard error, and returns an exit code, instead of a stack

@@ -1,6 +1,6 @@
 using System.Runtime.Versioning;
 
-namespace Paxtor.Cli.Pools;
+namespace Paxtor.Cli.Files;
 
 /// <summary>
 /// Bytes that wait: the first ones in memory, the rest in a temporary file without a name. Not thread-safe.

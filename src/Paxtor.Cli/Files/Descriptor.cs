@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 using Paxtor.Foundation.Unix;
 
-namespace Paxtor.Cli.Pools;
+namespace Paxtor.Cli.Files;
 
 /// <summary>
 /// A file descriptor. Unlike .NET's files, it opens paths that are not UTF-8, and reports a write to a closed pipe. All
