@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Paxtor.Cli.Parsing;
 
 namespace Paxtor.Cli.Commands;
 

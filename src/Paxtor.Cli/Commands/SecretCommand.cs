@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text;
+using Paxtor.Cli.Parsing;
 using Paxtor.Cli.Printing;
 using Paxtor.Foundation.Files;
 using Paxtor.Node;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Paxtor.Cli.Parsing;
 
 namespace Paxtor.Cli.Commands;
 

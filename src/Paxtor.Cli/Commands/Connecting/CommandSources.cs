@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Reflection;
+using Paxtor.Cli.Parsing;
 using Paxtor.Cli.Printing;
 using Paxtor.Foundation.Text;
 using Paxtor.Hosting;

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Configuration.UserSecrets;
+using Paxtor.Cli.Parsing;
 using Paxtor.Hosting;
 using Paxtor.Node;
 using Paxtor.Quorum.Storage;

@@ -1,3 +1,4 @@
+using Paxtor.Cli.Parsing;
 using Paxtor.Cli.Printing;
 using Paxtor.Node;
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
+using Paxtor.Cli.Parsing;
 using Paxtor.Cli.Printing;
 using Paxtor.Cli.Running;
 
@@ -57,7 +58,7 @@ internal static class LockCommand
             Description = "The lock key. It is always a string, even 42.",
             HelpName = "KEY",
         };
-        Argument<string[]> command = CommandWords.Argument(ArgumentArity.OneOrMore);
+        Argument<string[]> command = ProgramArgument.Create(ArgumentArity.OneOrMore);
         (command.Description, command.HelpName) = ("The command and its arguments, after '--'.", "-- COMMAND");
         Option<bool> noWait = new(NoWait, "--nonblock", "--nonblocking", "--nb")
         {

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Paxtor.Cli.Parsing;
 using Paxtor.Hosting;
 
 namespace Paxtor.Cli.Commands;
@@ -81,6 +82,14 @@ internal static class GnuOptions
             _ => name,
         };
 
+    /// <summary>Refuses a program that begins like an option: there is no such option.</summary>
+    public static void AddValidator(Command command, Argument<string[]> program) =>
+        command.Validators.Add(parsed =>
+        {
+            if (parsed.GetValue(program) is [['-', ..] unknown, ..])
+                parsed.AddError(Refuse(unknown, command));
+        });
+
     /// <summary>Says that an option does not exist, and what to do.</summary>
     public static string Refuse(string option, Command command)
     {
@@ -103,14 +112,9 @@ internal static class GnuOptions
         return $"Unknown option '{name}'. {hint}See paxtor pool {command.Name} --help.";
     }
 
-    /// <summary>
-    /// Returns a long option without its dashes, which GNU parallel lets users omit: --dryrun, --pipepart.
-    /// </summary>
-    public static string WithoutDashes(string name) => name.Replace("-", "", StringComparison.Ordinal);
-
     private static bool Same(string first, string second) =>
         first == second
         || first.Length > 2
             && second.StartsWith("--", StringComparison.Ordinal)
-            && WithoutDashes(first) == WithoutDashes(second);
+            && Spelling.WithoutDashes(first) == Spelling.WithoutDashes(second);
 }

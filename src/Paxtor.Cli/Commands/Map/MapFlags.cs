@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Paxtor.Cli.Parsing;
 
 namespace Paxtor.Cli.Commands;
 
@@ -126,11 +127,11 @@ internal sealed class MapFlags
                 ["--bar", "--eta", "--progress", "--cleanup", "--group", "--gnu", "--will-cite", "--no-notice"]
         )
             command.Add(new Option<bool>(name) { Hidden = true });
-        CommandWords.Check(command, Words);
+        GnuOptions.AddValidator(command, Words);
         command.Validators.Add(Check);
     }
 
-    public Argument<string[]> Words { get; } = CommandWords.Argument(ArgumentArity.ZeroOrMore);
+    public Argument<string[]> Words { get; } = ProgramArgument.Create(ArgumentArity.ZeroOrMore);
     public HostOptions Hosts { get; } = new();
     public Option<string?> Jobs { get; }
     public Option<string?> Delay { get; }

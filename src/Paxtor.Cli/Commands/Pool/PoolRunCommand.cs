@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Paxtor.Cli.Parsing;
 using Paxtor.Cli.Pools;
 using Paxtor.Cli.Printing;
 using Paxtor.Cli.Running;
@@ -31,7 +32,7 @@ internal static class PoolRunCommand
 
     public static Command Create()
     {
-        Argument<string[]> words = CommandWords.Argument(ArgumentArity.OneOrMore);
+        Argument<string[]> words = ProgramArgument.Create(ArgumentArity.OneOrMore);
         HostOptions hosts = new();
         Option<bool> input = new("--input")
         {
@@ -39,7 +40,7 @@ internal static class PoolRunCommand
         };
         Command command = new(Name, Description) { words, input };
         hosts.AddTo(command);
-        CommandWords.Check(command, words);
+        GnuOptions.AddValidator(command, words);
         return CommandErrors.SetAction(command, async (parsed, cancellationToken) =>
         {
             bool isRemote = hosts.AreNamed(parsed) && !hosts.IsOnlyHere(parsed);

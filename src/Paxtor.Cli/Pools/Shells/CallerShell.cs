@@ -21,7 +21,7 @@ internal static class CallerShell
     ];
 
     /// <summary>The shell that the environment names, or null. Only another one may be replaced by sh.</summary>
-    public static string? Chosen => Commands.Variables.ReadExact("PARALLEL_SHELL");
+    public static string? Chosen => Parsing.Variables.ReadExact("PARALLEL_SHELL");
 
     /// <summary>Whether a variable is a function that bash has exported.</summary>
     public static bool IsFunction(string name) => name.StartsWith("BASH_FUNC_", StringComparison.Ordinal);

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using Paxtor.Cli.Commands;
+using Paxtor.Cli.Parsing;
 using Paxtor.Cli.Printing;
 using Paxtor.Surface.Tests.Discovery;
 

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Paxtor.Cli.Commands;
+using Paxtor.Cli.Parsing;
 
 namespace Paxtor.Cli.Tests.Commands;
 

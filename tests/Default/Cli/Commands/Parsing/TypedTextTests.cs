@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Microsoft.Extensions.Configuration;
 using Paxtor.Cli.Commands;
+using Paxtor.Cli.Parsing;
 using Paxtor.Hosting;
 using Paxtor.Node;
 

@@ -2,7 +2,7 @@ using System.CommandLine;
 using Paxtor.Cli.Printing;
 using Paxtor.Foundation.Text;
 
-namespace Paxtor.Cli.Commands;
+namespace Paxtor.Cli.Parsing;
 
 /// <summary>The option <c>--yes</c>, and the prompt that it skips.</summary>
 internal sealed class Confirmation

@@ -4,7 +4,7 @@ using System.CommandLine.Parsing;
 using Paxtor.Cli.Printing;
 using Paxtor.Foundation.Text;
 
-namespace Paxtor.Cli.Commands;
+namespace Paxtor.Cli.Parsing;
 
 /// <summary>
 /// Finds mistyped options. The parser gives every word that it does not know to the next positional argument, so
@@ -86,15 +86,15 @@ internal static class UnknownOptions
     /// <summary>Whether a word is a long option of the command, but for its dashes, its case or a slip.</summary>
     public static bool IsMistyped(string word, Command command) =>
         word is ['-', ..]
-        && GnuOptions.WithoutDashes(word.Split('=')[0]) is var given
+        && Spelling.WithoutDashes(word.Split('=')[0]) is var given
         && command
             .Options.SelectMany(static o => o.Aliases.Append(o.Name))
             .Append("--help")
-            .Any(name => name.Length > 2 && Spelling.IsTypo(given, GnuOptions.WithoutDashes(name)));
+            .Any(name => name.Length > 2 && Spelling.IsTypo(given, Spelling.WithoutDashes(name)));
 
     /// <summary>The words after the name of a program are that program's: <c>paxtor lock k ls --all</c>.</summary>
     private static IEnumerable<Token> OwnWords(ArgumentResult result) =>
-        result.Argument.Name == CommandWords.Name ? result.Tokens.Take(1) : result.Tokens;
+        result.Argument.Name == ProgramArgument.Name ? result.Tokens.Take(1) : result.Tokens;
 
     /// <summary>
     /// Matches <c>--name</c>, <c>-x</c>, <c>-x4</c>, and a long option that lacks a dash. Other words are data: a

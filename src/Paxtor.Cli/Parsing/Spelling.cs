@@ -3,7 +3,7 @@ using System.Text;
 using Paxtor.Foundation.Text;
 using Paxtor.Hosting;
 
-namespace Paxtor.Cli.Commands;
+namespace Paxtor.Cli.Parsing;
 
 /// <summary>Finds out whether two texts look the same to a person.</summary>
 internal static class Spelling
@@ -72,6 +72,9 @@ internal static class Spelling
             most = 2;
         return Math.Abs(a.Length - b.Length) <= most && SettingNames.Distance(a, b) <= most;
     }
+
+    /// <summary>Returns a long option without its dashes, which users may omit: --dryrun, --pipepart.</summary>
+    public static string WithoutDashes(string name) => name.Replace("-", "", StringComparison.Ordinal);
 
     private static bool IsJunk(Rune rune) => rune.Value is < ' ' or > '~' && VisibleText.IsHidden(rune);
 

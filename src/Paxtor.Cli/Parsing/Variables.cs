@@ -1,7 +1,7 @@
 using Paxtor.Foundation.Text;
 using Paxtor.Node;
 
-namespace Paxtor.Cli.Commands;
+namespace Paxtor.Cli.Parsing;
 
 /// <summary>Reads environment variables and paths, as environment files and scripts leave them.</summary>
 internal static class Variables

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Paxtor.Foundation.Text;
 
-namespace Paxtor.Cli.Commands;
+namespace Paxtor.Cli.Parsing;
 
 /// <summary>Reads the names of options, and values that are numbers or choices, as <see cref="TypedText"/>.</summary>
 internal static class TypedOptions

@@ -1,6 +1,6 @@
 using System.CommandLine;
 
-namespace Paxtor.Cli.Commands;
+namespace Paxtor.Cli.Parsing;
 
 /// <summary>Options and arguments that several commands have.</summary>
 internal static class CommonOptions

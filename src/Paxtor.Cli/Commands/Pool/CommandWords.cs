@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
+using Paxtor.Cli.Parsing;
 using Paxtor.Cli.Printing;
 
 namespace Paxtor.Cli.Commands;
@@ -10,9 +11,6 @@ namespace Paxtor.Cli.Commands;
 /// </summary>
 internal static partial class CommandWords
 {
-    /// <summary>The name of every argument that takes a program and its arguments.</summary>
-    public const string Name = "command";
-
     /// <summary>
     /// Returns the command line with each option as <c>--name=value</c>, and <c>--</c> after the last.
     /// </summary>
@@ -75,23 +73,6 @@ internal static partial class CommandWords
         return words.Count == 0 ? [.. args[..2], .. options] : [.. args[..2], .. options, "--", .. words];
     }
 
-    /// <summary>The argument that takes the words.</summary>
-    public static Argument<string[]> Argument(ArgumentArity arity) =>
-        new(Name)
-        {
-            Description = "The command and its arguments.",
-            Arity = arity,
-            HelpName = "COMMAND",
-        };
-
-    /// <summary>Refuses a command that begins like an option: there is no such option.</summary>
-    public static void Check(Command command, Argument<string[]> words) =>
-        command.Validators.Add(parsed =>
-        {
-            if (parsed.GetValue(words) is [['-', ..] unknown, ..])
-                parsed.AddError(GnuOptions.Refuse(unknown, command));
-        });
-
     /// <summary>GNU parallel's variable. Scripts also use its name for a number, which is no option.</summary>
     private static IEnumerable<string> DefaultOptions() =>
         Environment.GetEnvironmentVariable("PARALLEL")?.Trim() is ['-', ..] text
@@ -109,8 +90,8 @@ internal static partial class CommandWords
             if (word[1] == '-')
             {
                 string[] parts = word.Split('=', 2);
-                string name = GnuOptions.OwnName(GnuOptions.WithoutDashes(parts[0]));
-                if (Find(command, n => n.Length > 2 && GnuOptions.WithoutDashes(n) == name) is not { } option)
+                string name = GnuOptions.OwnName(Spelling.WithoutDashes(parts[0]));
+                if (Find(command, n => n.Length > 2 && Spelling.WithoutDashes(n) == name) is not { } option)
                     return parts[0];
                 Add(option, parts.Length > 1 ? parts[1] : null);
                 continue;

@@ -2,7 +2,7 @@ using System.Text;
 using Paxtor.Cli.Printing;
 using Paxtor.Foundation.Text;
 
-namespace Paxtor.Cli.Commands;
+namespace Paxtor.Cli.Parsing;
 
 /// <summary>Standard error for the parser, which prints the words that it refuses, and unhandled exceptions.</summary>
 internal sealed class ParserErrors(string[] args) : TextWriter
