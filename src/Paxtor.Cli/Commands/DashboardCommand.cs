@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Net.Sockets;
 using Paxtor.AspNetCore.Dashboard;
+using Paxtor.Cli.Connecting;
 using Paxtor.Cli.Parsing;
 using Paxtor.Cli.Pools;
 using Paxtor.Cli.Printing;

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
+using Paxtor.Cli.Connecting;
 using Paxtor.Cli.Printing;
 using Paxtor.Cli.Running;
 
@@ -41,7 +42,7 @@ internal sealed class DemoChild : IAsyncDisposable
     {
         ProcessStartInfo info = Self.Start(arguments);
         info.Environment[DemoSettings.DiagnosticsVariable] = "0";
-        info.Environment[Commands.CommandSettings.PostgresConnection.Variable!] = connectionString;
+        info.Environment[CommandSettings.PostgresConnection.Variable!] = connectionString;
         info.RedirectStandardInput = true;
         info.RedirectStandardOutput = true;
         info.RedirectStandardError = true;

@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Paxtor.Cli.Commands;
+using Paxtor.Cli.Connecting;
 using Paxtor.Foundation.Unix;
 using Paxtor.PostgreSql;
 

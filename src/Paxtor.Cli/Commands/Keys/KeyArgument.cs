@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Paxtor.Cli.Connecting;
 using Paxtor.Cli.Printing;
 using Paxtor.Foundation.Text;
 using Paxtor.Node;
@@ -48,7 +49,8 @@ internal sealed class KeyArgument(string? last = null, string? about = null)
     public string Last(ParseResult parsed) => parsed.GetValue(texts)![^1];
 
     /// <summary>Compares the key with those that the cluster has.</summary>
-    public Task<KeySearch> SearchAsync(ClientCall call, KeyScope scope) => call.SearchAsync(scope, Read(call.Parsed));
+    public Task<KeySearch> SearchAsync(ClientCall call, KeyScope scope) =>
+        KeySearch.RunAsync(call.Node.Admin.Keys, scope, Read(call.Parsed), call.Stop);
 
     /// <exception cref="CommandException">The key is malformed.</exception>
     public GivenKey Read(ParseResult parsed)

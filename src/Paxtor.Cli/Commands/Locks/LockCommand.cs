@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
+using Paxtor.Cli.Connecting;
 using Paxtor.Cli.Parsing;
 using Paxtor.Cli.Printing;
 using Paxtor.Cli.Running;

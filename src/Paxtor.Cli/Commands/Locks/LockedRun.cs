@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
+using Paxtor.Cli.Connecting;
 using Paxtor.Cli.Printing;
 using Paxtor.Cli.Running;
 using Paxtor.Foundation.Text;

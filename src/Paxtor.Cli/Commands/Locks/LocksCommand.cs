@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Paxtor.Cli.Connecting;
 using Paxtor.Cli.Printing;
 using Paxtor.Foundation.Text;
 using Paxtor.Node;
@@ -170,7 +171,9 @@ internal static class LocksCommand
     /// </summary>
     private static async Task<List<LockQueue>> FindAsync(ClientCall call, GivenKey given)
     {
-        KeySearch search = await call.SearchAsync(KeyScope.Locks, given).ConfigureAwait(false);
+        KeySearch search = await KeySearch
+            .RunAsync(call.Node.Admin.Keys, KeyScope.Locks, given, call.Stop)
+            .ConfigureAwait(false);
         if (search.HasSimilar)
             Output.Warn($"showing {given.Key}.{search.Hint}");
         return

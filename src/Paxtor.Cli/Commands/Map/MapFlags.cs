@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Paxtor.Cli.Connecting;
 using Paxtor.Cli.Parsing;
 
 namespace Paxtor.Cli.Commands;

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Paxtor.Cli.Connecting;
 using Paxtor.Cli.Parsing;
 using Paxtor.Cli.Printing;
 using Paxtor.PostgreSql;

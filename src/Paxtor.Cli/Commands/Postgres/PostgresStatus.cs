@@ -1,3 +1,4 @@
+using Paxtor.Cli.Connecting;
 using Paxtor.Cli.Printing;
 using Paxtor.Node;
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text;
 using System.Text.Json;
 using System.Text.Unicode;
+using Paxtor.Cli.Connecting;
 using Paxtor.Cli.Printing;
 using Paxtor.Foundation.Text;
 using Paxtor.Node;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using Paxtor.Cli.Connecting;
 using Paxtor.Cli.Parsing;
 using Paxtor.Cli.Printing;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using Microsoft.Extensions.Logging;
-using Paxtor.Cli.Commands;
+using Paxtor.Cli.Connecting;
 using Paxtor.Cli.Printing;
 using Paxtor.Node;
 

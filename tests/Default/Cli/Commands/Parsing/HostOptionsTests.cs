@@ -1,5 +1,5 @@
 using System.CommandLine;
-using Paxtor.Cli.Commands;
+using Paxtor.Cli.Connecting;
 
 namespace Paxtor.Cli.Tests.Commands;
 

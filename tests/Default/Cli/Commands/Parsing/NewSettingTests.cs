@@ -1,6 +1,6 @@
 using System.CommandLine;
 using Microsoft.Extensions.Configuration;
-using Paxtor.Cli.Commands;
+using Paxtor.Cli.Connecting;
 using Paxtor.Etcd;
 using Paxtor.Hosting;
 using Paxtor.Node;

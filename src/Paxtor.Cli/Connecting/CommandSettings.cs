@@ -4,7 +4,7 @@ using Paxtor.Cli.Running;
 using Paxtor.Etcd;
 using Paxtor.PostgreSql;
 
-namespace Paxtor.Cli.Commands;
+namespace Paxtor.Cli.Connecting;
 
 /// <summary>
 /// The flags and variables of settings. An entry in one of the lists at the end is all that a setting needs to be

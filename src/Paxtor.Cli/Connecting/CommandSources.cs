@@ -7,7 +7,7 @@ using Paxtor.Foundation.Text;
 using Paxtor.Hosting;
 using Paxtor.Node;
 
-namespace Paxtor.Cli.Commands;
+namespace Paxtor.Cli.Connecting;
 
 /// <summary>
 /// The sources of settings for one run of a command. A flag overrides its variable, and that overrides the value from

@@ -8,7 +8,7 @@ using Paxtor.Hosting;
 using Paxtor.Node;
 using Paxtor.Quorum.Storage;
 
-namespace Paxtor.Cli.Commands;
+namespace Paxtor.Cli.Connecting;
 
 /// <summary>The configuration of the application in the working directory, layered as its host does it.</summary>
 internal sealed partial class ProjectFolder

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Paxtor.Cli.Parsing;
 
-namespace Paxtor.Cli.Commands;
+namespace Paxtor.Cli.Connecting;
 
 /// <summary>The names by which the command takes a setting. <see cref="CommandSettings"/> lists them.</summary>
 /// <param name="Property">

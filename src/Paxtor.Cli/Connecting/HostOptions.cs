@@ -4,7 +4,7 @@ using Paxtor.Node;
 using Paxtor.Pool.Workers;
 using Paxtor.Transport;
 
-namespace Paxtor.Cli.Commands;
+namespace Paxtor.Cli.Connecting;
 
 /// <summary>The options that name the hosts of a pool, and say how they and the master reach each other.</summary>
 internal sealed class HostOptions

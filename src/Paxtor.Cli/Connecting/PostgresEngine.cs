@@ -3,7 +3,7 @@ using Paxtor.Coordination;
 using Paxtor.Node;
 using Paxtor.PostgreSql;
 
-namespace Paxtor.Cli.Commands;
+namespace Paxtor.Cli.Connecting;
 
 /// <summary>
 /// The PostgreSQL engine for the node of one command. Unlike an application's node, it creates no cluster for a

@@ -8,7 +8,7 @@ using Paxtor.Node;
 using Paxtor.PostgreSql;
 using Paxtor.Quorum.Storage;
 
-namespace Paxtor.Cli.Commands;
+namespace Paxtor.Cli.Connecting;
 
 /// <summary>
 /// Finds the cluster of the application in the working directory, and makes its settings the lowest of the

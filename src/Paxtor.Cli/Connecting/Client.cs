@@ -5,7 +5,7 @@ using Paxtor.Cli.Printing;
 using Paxtor.Node;
 using Paxtor.Transport;
 
-namespace Paxtor.Cli.Commands;
+namespace Paxtor.Cli.Connecting;
 
 /// <summary>Joins a cluster as a client, for as long as a command runs.</summary>
 internal sealed class Client
@@ -87,7 +87,4 @@ internal sealed record ClientCall(PaxtorNode Node, ParseResult Parsed, ILoggerFa
     /// <summary>Makes a change, and records it in the audit log under the user's name.</summary>
     public Task<T> ChangeAsync<T>(string change, Func<Task<T>> make, AccessRole needs = AccessRole.Operator) =>
         Audit.RunAsync(change, needs, make, Stop);
-
-    public Task<KeySearch> SearchAsync(KeyScope scope, GivenKey key) =>
-        KeySearch.RunAsync(Node.Admin.Keys, scope, key, Stop);
 }

@@ -1,4 +1,4 @@
-namespace Paxtor.Cli.Commands;
+namespace Paxtor.Cli.Connecting;
 
 /// <summary>
 /// What a command does with its cluster. It matters with PostgreSQL, where any name could become a new cluster, and

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Microsoft.Extensions.Logging;
 
-namespace Paxtor.Cli.Commands;
+namespace Paxtor.Cli.Connecting;
 
 /// <summary>The option that sets the log level. Logs go to standard error.</summary>
 internal static class Logging

@@ -1,6 +1,6 @@
 using System.CommandLine;
 
-namespace Paxtor.Cli.Commands;
+namespace Paxtor.Cli.Connecting;
 
 /// <summary>Tells the user of another engine what to do instead of a command that works on voters.</summary>
 internal static class EmbeddedOnly

@@ -3,7 +3,7 @@ using Paxtor.Cli.Printing;
 using Paxtor.Etcd;
 using Paxtor.PostgreSql;
 
-namespace Paxtor.Cli.Commands;
+namespace Paxtor.Cli.Connecting;
 
 /// <summary>Selects the engine of a command's node, and binds its options.</summary>
 /// <remarks>Each engine has methods of its own, so that a run loads the assemblies only of the chosen one.</remarks>

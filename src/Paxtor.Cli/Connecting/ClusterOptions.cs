@@ -1,7 +1,7 @@
 using System.Globalization;
 using Paxtor.Cli.Parsing;
 
-namespace Paxtor.Cli.Commands;
+namespace Paxtor.Cli.Connecting;
 
 /// <summary>Binds the options of a command's node, and applies the rules that only the command has.</summary>
 internal static class ClusterOptions
