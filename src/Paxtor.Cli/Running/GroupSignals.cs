@@ -43,7 +43,6 @@ internal sealed class GroupSignals : IDisposable
         if (!ProcessTree.IsVisible)
             return null;
         (int near, int far) = ProgramStart.SocketPair();
-        using GuardChannel other = new(far);
         try
         {
             return (
@@ -55,6 +54,10 @@ internal sealed class GroupSignals : IDisposable
         {
             _ = Libc.Close(near);
             return null; // as in a distroless image
+        }
+        finally
+        {
+            _ = Libc.Close(far);
         }
     }
 

@@ -4,6 +4,7 @@ using Paxtor.Cli.Connecting;
 using Paxtor.Cli.Parsing;
 using Paxtor.Cli.Pools;
 using Paxtor.Cli.Printing;
+using Paxtor.Cli.Running;
 using Paxtor.Pool.Workers;
 
 namespace Paxtor.Cli.Commands;

@@ -7,7 +7,7 @@ using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Paxtor.AspNetCore.Dashboard;
-using Paxtor.Cli.Running;
+using Paxtor.Cli.Commands;
 
 namespace Paxtor.Surface.Tests.Discovery;
 

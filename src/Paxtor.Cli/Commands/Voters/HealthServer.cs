@@ -9,7 +9,7 @@ using Paxtor.Foundation;
 using Paxtor.Hosting;
 using Paxtor.Transport;
 
-namespace Paxtor.Cli.Running;
+namespace Paxtor.Cli.Commands;
 
 /// <summary>
 /// Answers the probes of a node over HTTP: <c>/live</c> and <c>/ready</c>, with status 200 or 503 and a sentence.

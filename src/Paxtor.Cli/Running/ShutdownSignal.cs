@@ -1,4 +1,4 @@
-namespace Paxtor.Cli.Commands;
+namespace Paxtor.Cli.Running;
 
 /// <summary>Waits for the signal that ends a long-running command.</summary>
 internal static class ShutdownSignal
