@@ -1,7 +1,6 @@
 using System.Runtime.ExceptionServices;
 using System.Runtime.Versioning;
 using System.Text;
-using Paxtor.Cli.Commands;
 using Paxtor.Cli.Files;
 using Paxtor.Cli.Printing;
 using Paxtor.Foundation.Unix;

@@ -1,5 +1,4 @@
 using System.Runtime.Versioning;
-using Paxtor.Cli.Commands;
 using Paxtor.Cli.Printing;
 
 namespace Paxtor.Cli.Pools;

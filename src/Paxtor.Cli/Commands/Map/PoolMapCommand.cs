@@ -51,7 +51,7 @@ internal static class PoolMapCommand
     private static async Task<int> RunAsync(MapFlags flags, ParseResult parsed, CancellationToken cancellationToken)
     {
         // It may wait for a header, or count all inputs. Until this call has returned, a signal kills this process.
-        using MapPlan plan = MapPlan.Read(flags, parsed);
+        using MapPlan plan = new MapPlanReader(flags, parsed).Read();
         using CommandMap map = new(plan, cancellationToken);
         try
         {

@@ -1,6 +1,5 @@
 using System.Runtime.Versioning;
 using System.Text;
-using Paxtor.Cli.Commands;
 using Paxtor.Cli.Files;
 using Paxtor.Cli.Printing;
 using Paxtor.Foundation.Text;

@@ -1,5 +1,4 @@
 using System.Runtime.Versioning;
-using Paxtor.Cli.Commands;
 
 namespace Paxtor.Cli.Pools;
 
