@@ -2,12 +2,6 @@ using System.Runtime.Versioning;
 
 namespace Paxtor.Cli.Pools;
 
-/// <summary>A file that travels between the master and a worker.</summary>
-/// <param name="Path">Its path, relative to the master's working directory.</param>
-/// <param name="Mode">Its permissions.</param>
-/// <param name="IsShared">Whether all commands need it. Then each worker gets it once.</param>
-internal sealed record SentFile(string Path, UnixFileMode Mode, bool IsShared = false);
-
 /// <summary>Names the files of <c>--send</c> and <c>--fetch</c> for each command, on the master.</summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed class TransferredFiles

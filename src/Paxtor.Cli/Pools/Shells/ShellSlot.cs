@@ -33,7 +33,7 @@ internal sealed class ShellSlot
         (this.settings, Number, this.guard) = (settings, number, guard);
         foreach ((string name, string value) in settings.Variables)
             variables[ByteText.ToOs(name)] = ByteText.ToOs(value);
-        variables[ShellCommand.SlotVariable] = variables["PARALLEL_JOBSLOT"] = number.ToString(
+        variables[ShellWords.SlotVariable] = variables["PARALLEL_JOBSLOT"] = number.ToString(
             CultureInfo.InvariantCulture
         );
         lacksShell = guard is null && CallerShell.IsMissing(settings.Shell);

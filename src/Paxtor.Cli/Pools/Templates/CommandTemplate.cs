@@ -94,7 +94,7 @@ internal sealed partial class CommandTemplate
 
     /// <summary>Returns the command as it stands in a job log of release 47027ecd.</summary>
     public string FillAsOldLogs(Filling filling) => Template.Fill(filling, static v => v is [ShellWords.Slot]
-                ? "$" + ShellCommand.SlotVariable
+                ? "$" + ShellWords.SlotVariable
             : ShellWords.IsPlain(v, ":,@%") ? v
             : $"'{v.Replace("'", @"'\''", StringComparison.Ordinal)}'");
 

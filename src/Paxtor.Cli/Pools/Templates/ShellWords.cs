@@ -20,6 +20,9 @@ internal static class ShellWords
     /// <summary>Stands for the number of the slot until a command has one. No input contains it.</summary>
     public const char Slot = '\0';
 
+    /// <summary>The environment variable with the number of the slot, from 1.</summary>
+    public const string SlotVariable = "PAXTOR_SLOT";
+
     /// <summary>Words that a shell runs by itself, even where a program of that name exists.</summary>
     private const string BuiltIn =
         " [ alias bg cd command echo enable eval exec exit false fc fg getopts hash jobs kill let login logout newgrp "

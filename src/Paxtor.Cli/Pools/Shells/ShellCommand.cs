@@ -6,9 +6,6 @@ namespace Paxtor.Cli.Pools;
 /// <param name="Text">The command, as <see cref="ByteText"/>, perhaps with <see cref="ShellWords.Slot"/>.</param>
 internal sealed record ShellCommand(int Place, int Number, string Text)
 {
-    /// <summary>The environment variable with the number of the slot, from 1.</summary>
-    public const string SlotVariable = "PAXTOR_SLOT";
-
     /// <summary>Its text with values quoted for sh, for a host without the shell. Null if sh must not run it.</summary>
     public string? TextForSh { get; init; }
 
@@ -34,6 +31,12 @@ internal sealed record ShellCommand(int Place, int Number, string Text)
     public static string InSlot(string text, int slot) =>
         text.Contains(ShellWords.Slot) ? text.Replace($"{ShellWords.Slot}", $"{slot}", StringComparison.Ordinal) : text;
 }
+
+/// <summary>A file that travels between the master and a worker.</summary>
+/// <param name="Path">Its path, relative to the master's working directory.</param>
+/// <param name="Mode">Its permissions.</param>
+/// <param name="IsShared">Whether all commands need it. Then each worker gets it once.</param>
+internal sealed record SentFile(string Path, UnixFileMode Mode, bool IsShared = false);
 
 /// <summary>How commands run.</summary>
 /// <param name="Shell">The shell.</param>
