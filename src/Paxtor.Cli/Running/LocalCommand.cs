@@ -11,7 +11,7 @@ internal static class LocalCommand
     public static async Task<int> RunAsync(string[] command, IReadOnlyDictionary<string, string> variables)
     {
         if (!OperatingSystem.IsLinux())
-            return await new GuardedCommand(command, variables)
+            return await new ChildCommand(command, variables)
                 .RunAsync(CancellationToken.None, TimeSpan.Zero, TimeProvider.System, CancellationToken.None)
                 .ConfigureAwait(false);
         TaskCompletionSource<int> started = new();
@@ -23,7 +23,7 @@ internal static class LocalCommand
         }
         catch (Win32Exception e)
         {
-            return GuardedCommand.CannotRun(command[0], e.NativeErrorCode, e.Message);
+            return ChildCommand.CannotRun(command[0], e.NativeErrorCode, e.Message);
         }
 
         relay.Started();

@@ -86,10 +86,10 @@ internal sealed class LockedRun(string key, LockOptions options, CancellationTok
                 // can own the lock.
                 TimeSpan grace = node.SessionMargin / 2;
                 Task<int> run = guard is null
-                    ? new GuardedCommand(command, environment).RunAsync(held.Lost, grace, TimeProvider.System, stop)
+                    ? new ChildCommand(command, environment).RunAsync(held.Lost, grace, TimeProvider.System, stop)
                     : guard.RunAsync(command, environment, (LockHold)held, grace, fatal.Task, stop);
                 int code = await run.ConfigureAwait(false);
-                return code == GuardedCommand.Lost
+                return code == ChildCommand.Lost
                     ? Output.Fail(ExitCodes.LockLost, $"'{VisibleText.Line(key)}' was lost; the command was terminated")
                     : code;
             }

@@ -34,7 +34,7 @@ internal sealed class MapPlanReader(MapFlags flags, ParseResult parsed)
         (PoolOptions? pool, int jobs) = Hosts();
         bool isRemote = pool is not null;
         string shell = parsed.GetValue(flags.Shell) ?? CallerShell.Find();
-        MapInputs inputReader = new(flags, parsed, ShellWords.DialectOf(shell) ?? Dialect.Posix);
+        MapInputReader inputReader = new(flags, parsed, ShellWords.DialectOf(shell) ?? Dialect.Posix);
         CommandTemplate command = inputReader.Command;
         if (YieldsToSh(shell, command))
         {

@@ -34,12 +34,12 @@ internal sealed class CommandMap : IDisposable
     {
         this.options = options;
         source = new CommandSource(options);
-        Results = new MapResults(options.Log, options.IsOrdered, options.Grouping);
+        Results = new ResultPrinter(options.Log, options.IsOrdered, options.Grouping);
         ending = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         enough = CancellationTokenSource.CreateLinkedTokenSource(ending.Token);
     }
 
-    public MapResults Results { get; }
+    public ResultPrinter Results { get; }
 
     /// <summary>Whether an exception is one for <see cref="Stop"/>.</summary>
     public static bool Stops(Exception e) =>

@@ -54,7 +54,7 @@ internal sealed class LocalMap(CommandMap map, MapPlan options)
         {
             for (ShellCommand? command = first; command is not null; command = Next(commands))
             {
-                using MapResults.RunningCommand output = map.Results.Open(command);
+                using ResultPrinter.RunningCommand output = map.Results.Open(command);
                 Interlocked.Increment(ref running);
                 CommandEnd end = slot.Run(command, null, output, cancellationToken);
                 Interlocked.Decrement(ref running);

@@ -19,7 +19,7 @@ internal sealed class RemoteMap(CommandMap map, MapPlan options, PoolOptions set
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         settings.FilesDirectory = options.Files?.HasAny == true ? directory : null;
-        using RemoteOutputs outputs = new(map.Stop);
+        using OutputFrameReceiver outputs = new(map.Stop);
         WorkerPool pool = await CommandPool.StartAsync(settings, cancellationToken).ConfigureAwait(false);
         await using (pool.ConfigureAwait(false))
         {
@@ -76,7 +76,7 @@ internal sealed class RemoteMap(CommandMap map, MapPlan options, PoolOptions set
         return data;
     }
 
-    private IEnumerable<ShellCommand> ForWorkers(RemoteOutputs outputs)
+    private IEnumerable<ShellCommand> ForWorkers(OutputFrameReceiver outputs)
     {
         foreach (ShellCommand command in map.Commands())
         {
@@ -91,11 +91,11 @@ internal sealed class RemoteMap(CommandMap map, MapPlan options, PoolOptions set
         }
     }
 
-    private void Take(JobResult<ShellCommand, ShellAnswer> one, RemoteOutputs outputs)
+    private void Take(JobResult<ShellCommand, ShellAnswer> one, OutputFrameReceiver outputs)
     {
         ShellAnswer? answer = one.Error is null ? one.Result : null;
         outputs.Write(ByteText.Of(answer?.Frames).AsSpan());
-        (MapResults.RunningCommand running, long length) = outputs.Close(one.Input.Place);
+        (ResultPrinter.RunningCommand running, long length) = outputs.Close(one.Input.Place);
         using (running)
         {
             // Then a part of its output may be missing, and it must not be logged.

@@ -81,7 +81,7 @@ internal static class RemoteCommand
     )
     {
         if (!OperatingSystem.IsLinux())
-            return GuardedCommand.CannotRun(OsText.Decode(program[0]), 0, "commands require a Linux host");
+            return ChildCommand.CannotRun(OsText.Decode(program[0]), 0, "commands require a Linux host");
         string[] words = [.. program.Select(static word => OsText.Decode(word))];
         Dictionary<string, string> more = variables
             .Select(static variable => OsText.Decode(variable).Split('=', 2))
@@ -115,9 +115,9 @@ internal static class RemoteCommand
         }
         catch (Win32Exception e)
         {
-            byte[] message = OsText.Encode(GuardedCommand.CannotRunMessage(words[0], e.Message));
+            byte[] message = OsText.Encode(ChildCommand.CannotRunMessage(words[0], e.Message));
             await Console.Error.WriteLineAsync(Encoding.Latin1.GetString(message)).ConfigureAwait(false);
-            return GuardedCommand.CannotRunCode(e.NativeErrorCode);
+            return ChildCommand.CannotRunCode(e.NativeErrorCode);
         }
         finally
         {

@@ -14,7 +14,7 @@ internal sealed record RemoteSettings(ShellSettings Shell, string Directory, str
 
 /// <summary>The answer of a worker.</summary>
 /// <param name="End">How the command ended.</param>
-/// <param name="Frames">The rest of its output. See <see cref="RemoteOutput"/>.</param>
+/// <param name="Frames">The rest of its output. See <see cref="OutputFrameSender"/>.</param>
 /// <param name="Length">The length of all its output.</param>
 /// <param name="Files">The files that it made, which are on the master now.</param>
 internal sealed record ShellAnswer(CommandEnd End, byte[] Frames, long Length, IReadOnlyList<SentFile> Files);
@@ -37,7 +37,7 @@ internal static class ShellJobs
             long sent = 0;
             foreach (SentFile file in command.Send)
                 sent += await JobFiles.ReceiveAsync(file, folder!, cancellationToken).ConfigureAwait(true);
-            RemoteOutput output = new(command.Place, settings.IsLive);
+            OutputFrameSender output = new(command.Place, settings.IsLive);
             CommandEnd end = Run(command, settings, folder, output, cancellationToken);
             end = end with { Sent = end.Sent + sent };
             List<SentFile> made = [];
@@ -61,7 +61,7 @@ internal static class ShellJobs
         ShellCommand command,
         RemoteSettings settings,
         string? folder,
-        RemoteOutput output,
+        OutputFrameSender output,
         CancellationToken cancellationToken
     )
     {
@@ -85,7 +85,12 @@ internal static class ShellJobs
     /// Returns the files to fetch. Those of a failed command count too, such as its log, but not the files that it was
     /// sent: it may have left them half rewritten. A command that lacks a file has failed.
     /// </summary>
-    private static List<string> Fetched(ShellCommand command, string folder, RemoteOutput output, ref CommandEnd end)
+    private static List<string> Fetched(
+        ShellCommand command,
+        string folder,
+        OutputFrameSender output,
+        ref CommandEnd end
+    )
     {
         string[] all = [.. JobFiles.Below(folder).Select(path => Path.GetRelativePath(folder, path))];
         bool isGood = end.IsGood;

@@ -46,7 +46,7 @@ internal sealed record ShellProbe(
         catch (Win32Exception e)
         {
             // The command itself fails in the same way, and says why.
-            return (GuardedCommand.CannotRunCode(e.NativeErrorCode), "");
+            return (ChildCommand.CannotRunCode(e.NativeErrorCode), "");
         }
 
         int code;

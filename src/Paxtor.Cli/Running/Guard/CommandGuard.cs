@@ -65,7 +65,7 @@ internal sealed class CommandGuard : IDisposable
     /// Completes when the node has ended and frees nothing any more. Only then may a process outlast this call.
     /// </param>
     /// <param name="stop">Cancelled when this program must stop, also before the command can get signals.</param>
-    /// <returns>The exit code to end with, or <see cref="GuardedCommand.Lost"/>.</returns>
+    /// <returns>The exit code to end with, or <see cref="ChildCommand.Lost"/>.</returns>
     /// <exception cref="OperationCanceledException">
     /// This program had to stop before the command was started.
     /// </exception>
@@ -109,7 +109,7 @@ internal sealed class CommandGuard : IDisposable
         if (gone.IsCompleted)
             return await gone.ConfigureAwait(false);
         Say("the lock was lost, but a process that the command started is still running and cannot be killed");
-        return GuardedCommand.Lost;
+        return ChildCommand.Lost;
     }
 
     /// <summary>Ends the guard, unless it still has a process to kill.</summary>
@@ -147,7 +147,7 @@ internal sealed class CommandGuard : IDisposable
     }
 
     private static int NoGuard(string program, string reason) =>
-        GuardedCommand.CannotRun(
+        ChildCommand.CannotRun(
             program,
             0,
             $"its guard, a second process of {Environment.ProcessPath}, is missing: {reason}"
@@ -212,7 +212,7 @@ internal sealed class CommandGuard : IDisposable
                         break;
                     case GuardMessageKind.CannotRun:
                         int error = (int)message.First;
-                        return Finish(GuardedCommand.CannotRun(program, error, Marshal.GetPInvokeErrorMessage(error)));
+                        return Finish(ChildCommand.CannotRun(program, error, Marshal.GetPInvokeErrorMessage(error)));
                     case GuardMessageKind.Gone:
                         return Finish((int)message.First);
                 }

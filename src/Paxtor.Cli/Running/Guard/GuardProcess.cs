@@ -91,7 +91,7 @@ internal sealed class GuardProcess(GuardChannel channel)
         alarm.Set(lostAt);
         if (Now >= lostAt || isWrapperGone)
         {
-            channel.Send(GuardMessageKind.Gone, GuardedCommand.Lost);
+            channel.Send(GuardMessageKind.Gone, ChildCommand.Lost);
             return false;
         }
 
@@ -207,7 +207,7 @@ internal sealed class GuardProcess(GuardChannel channel)
         while ((id = PosixSignals.Reap(-1, waits: false, out int code)) > 0)
         {
             if (id == command && exitCode is null)
-                (exitCode, exitedAt) = (isLost ? GuardedCommand.Lost : code, Now);
+                (exitCode, exitedAt) = (isLost ? ChildCommand.Lost : code, Now);
         }
 
         return id == 0;

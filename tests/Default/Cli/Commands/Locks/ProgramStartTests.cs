@@ -89,7 +89,7 @@ public sealed class ProgramStartTests : IDisposable
         }
         catch (Win32Exception e)
         {
-            code = GuardedCommand.CannotRunCode(e.NativeErrorCode);
+            code = ChildCommand.CannotRunCode(e.NativeErrorCode);
         }
 
         Assert.Equal(expected, code);

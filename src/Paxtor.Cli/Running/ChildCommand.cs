@@ -14,7 +14,7 @@ namespace Paxtor.Cli.Running;
 /// Without a guard, the command survives if this process is killed or stopped, and its background processes survive its
 /// exit. On Windows, a command whose lock is lost is killed immediately.
 /// </remarks>
-internal sealed class GuardedCommand(IReadOnlyList<string> command, IReadOnlyDictionary<string, string> environment)
+internal sealed class ChildCommand(IReadOnlyList<string> command, IReadOnlyDictionary<string, string> environment)
 {
     /// <summary>The result if the lock was lost. It is not 79, which a command may also exit with.</summary>
     public const int Lost = int.MinValue;

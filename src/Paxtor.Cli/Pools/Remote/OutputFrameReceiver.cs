@@ -5,67 +5,23 @@ using Paxtor.Cli.Files;
 
 namespace Paxtor.Cli.Pools;
 
-/// <summary>
-/// Sends what a command prints on a worker to the master, as the output of its job. That is text, and all jobs of a map
-/// share it. So it is cut into frames of <c>place kind length:bytes</c>, each of which arrives in one piece. What is
-/// left at the end travels with the result, which saves short commands a round trip. Not thread-safe.
-/// </summary>
-/// <param name="place">The command's <see cref="ShellCommand.Place"/>.</param>
-/// <param name="isLive">Whether each frame is sent at once.</param>
-internal sealed class RemoteOutput(int place, bool isLive) : ICommandOutput
-{
-    /// <summary>Less than a piece of a job's output.</summary>
-    private const int FrameBytes = 15_000;
-
-    private readonly StringBuilder frames = new();
-
-    /// <summary>The number of bytes in this attempt, by which the master sees that none was lost.</summary>
-    public long Length { get; private set; }
-
-    /// <summary>The frames that were not sent.</summary>
-    public byte[] Rest => ByteText.ToBytes(frames.ToString());
-
-    public void Begin(int slot)
-    {
-        frames.Clear();
-        Length = 0;
-        Add('b', slot.ToString(CultureInfo.InvariantCulture));
-    }
-
-    public void Write(bool isError, ReadOnlySpan<byte> bytes)
-    {
-        Length += bytes.Length;
-        for (int at = 0; at < bytes.Length; at += FrameBytes)
-        {
-            Add(isError ? 'e' : 'o', ByteText.Of(bytes.Slice(at, Math.Min(FrameBytes, bytes.Length - at))));
-            if (!isLive && frames.Length < FrameBytes)
-                continue;
-            Console.Out.Write(frames.ToString());
-            frames.Clear();
-        }
-    }
-
-    private void Add(char kind, string bytes) =>
-        frames.Append(CultureInfo.InvariantCulture, $"\0{place} {kind} {bytes.Length}:{bytes}");
-}
-
-/// <summary>Takes the frames of <see cref="RemoteOutput"/> on the master. Thread-safe.</summary>
+/// <summary>Takes the frames of <see cref="OutputFrameSender"/> on the master. Thread-safe.</summary>
 /// <param name="onFailure">Called when output cannot be kept or printed.</param>
 [UnsupportedOSPlatform("windows")]
-internal sealed class RemoteOutputs(Action<IOException> onFailure) : TextWriter
+internal sealed class OutputFrameReceiver(Action<IOException> onFailure) : TextWriter
 {
     private readonly Dictionary<int, Receiver> receivers = [];
 
     public override Encoding Encoding => Encoding.Latin1;
 
-    public void Open(MapResults.RunningCommand command)
+    public void Open(ResultPrinter.RunningCommand command)
     {
         lock (receivers)
             receivers.Add(command.Output.Command.Place, new Receiver(command));
     }
 
     /// <summary>Returns the output of a command that has ended, and the number of bytes that arrived.</summary>
-    public (MapResults.RunningCommand Command, long Length) Close(int place)
+    public (ResultPrinter.RunningCommand Command, long Length) Close(int place)
     {
         lock (receivers)
         {
@@ -134,7 +90,7 @@ internal sealed class RemoteOutputs(Action<IOException> onFailure) : TextWriter
         return start + length;
     }
 
-    private sealed record Receiver(MapResults.RunningCommand Command)
+    private sealed record Receiver(ResultPrinter.RunningCommand Command)
     {
         public long Length { get; set; }
     }

@@ -12,7 +12,7 @@ namespace Paxtor.Cli.Pools;
 /// <param name="isOrdered">Whether the order is that of the inputs. Otherwise it is that of the ends.</param>
 /// <param name="grouping">When output is printed, once its turn has come.</param>
 [UnsupportedOSPlatform("windows")]
-internal sealed class MapResults(JobLog? log, bool isOrdered, Grouping grouping) : IDisposable
+internal sealed class ResultPrinter(JobLog? log, bool isOrdered, Grouping grouping) : IDisposable
 {
     private const int FailuresShown = 20;
 
@@ -170,7 +170,7 @@ internal sealed class MapResults(JobLog? log, bool isOrdered, Grouping grouping)
     /// <summary>Takes the output of a command while it runs.</summary>
     /// <param name="output">Where it waits.</param>
     /// <param name="live">The results, if they print it before the command has ended.</param>
-    internal sealed class RunningCommand(CommandOutput output, MapResults? live) : ICommandOutput, IDisposable
+    internal sealed class RunningCommand(CommandOutput output, ResultPrinter? live) : ICommandOutput, IDisposable
     {
         private readonly Lock gate = live?.gate ?? new Lock();
 

@@ -7,7 +7,7 @@ namespace Paxtor.Cli.Commands;
 
 /// <summary>Opens the inputs of <c>paxtor pool map</c> as its options say, and reads its command.</summary>
 [UnsupportedOSPlatform("windows")]
-internal sealed class MapInputs
+internal sealed class MapInputReader
 {
     private readonly MapFlags flags;
     private readonly ParseResult parsed;
@@ -16,7 +16,7 @@ internal sealed class MapInputs
     private readonly int? count;
 
     /// <exception cref="PaxtorConfigurationException">An option is wrong, or a file cannot be opened.</exception>
-    public MapInputs(MapFlags flags, ParseResult parsed, Dialect dialect)
+    public MapInputReader(MapFlags flags, ParseResult parsed, Dialect dialect)
     {
         (this.flags, this.parsed) = (flags, parsed);
         sources = new InputSources(parsed.GetValue(flags.Words) ?? [], parsed.GetValue(flags.Files) ?? []);
