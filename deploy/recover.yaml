@@ -1,5 +1,5 @@
-# Makes a new cluster from the volume of one voter, when most have lost theirs for good. Read docs/deploy/kubernetes.md
-# first. Put in your image, the volume that is left, and the lost voters.
+# Makes a new cluster from the volume of one voter, when most have lost theirs for good. Read
+# docs/deploy/kubernetes-operations.md first. Put in your image, the volume that is left, and the lost voters.
 apiVersion: batch/v1
 kind: Job
 metadata:

@@ -5,7 +5,7 @@
       href: ../index.md
     - name: Tutorial
       href: start/tutorial.md
-    - name: Concepts
+    - name: Concepts and packages
       href: start/concepts.md
     - name: Local development
       href: start/local-development.md
@@ -19,21 +19,40 @@
       href: start/distributedlock.md
     - name: From Erlang and Elixir
       href: start/erlang-elixir.md
-- name: Guides
-  expanded: true
+- name: Several instances
   items:
     - name: Run several instances
       href: guides/several-instances.md
+    - name: Database migrations
+      href: guides/migrations.md
+    - name: Cache invalidation
+      href: guides/caches.md
     - name: SignalR backplane
       href: guides/signalr.md
+    - name: SignalR failures
+      href: guides/signalr-failures.md
+- name: Locks and leaders
+  items:
     - name: Distributed locks
       href: guides/locks.md
+    - name: Lock modes and deadlocks
+      href: guides/lock-modes.md
     - name: Fencing tokens
       href: guides/fences.md
-    - name: Leader election and jobs
+    - name: Fence EF Core saves
+      href: guides/fences-ef-core.md
+    - name: Fence HTTP requests and files
+      href: guides/fences-http-files.md
+    - name: Leader election
       href: guides/leader-election.md
+    - name: Scheduled jobs
+      href: guides/scheduled-jobs.md
+- name: Job queues
+  items:
     - name: Job queues
       href: guides/queues.md
+    - name: Delays, order and duplicates
+      href: guides/queue-enqueue.md
     - name: Recurring jobs
       href: guides/queue-schedules.md
     - name: Tenants and job filters
@@ -44,61 +63,119 @@
       href: guides/queue-workers.md
     - name: Queue recipes
       href: guides/queue-recipes.md
-    - name: Operate job queues
+    - name: Deploy changes to jobs
+      href: guides/queue-deployments.md
+    - name: Operate queues
       href: guides/queue-operations.md
-    - name: Job queues in the dashboard
+    - name: Control queues in code
+      href: guides/queue-control.md
+    - name: Queues in the dashboard
       href: guides/queue-dashboard.md
     - name: EF Core outbox
       href: guides/outbox.md
+    - name: An outbox for each tenant
+      href: guides/outbox-tenants.md
+- name: Actors
+  items:
     - name: Actors
       href: guides/actors.md
-    - name: Calls and reentrancy
+    - name: Streams and one-way messages
+      href: guides/actor-messages.md
+    - name: Activation and timers
+      href: guides/actor-lifecycle.md
+    - name: Placement and failover
+      href: guides/actor-placement.md
+    - name: Timeouts and reentrancy
       href: guides/calls.md
-    - name: State and reminders
+    - name: Call filters
+      href: guides/call-filters.md
+    - name: Durable state
       href: guides/state.md
+    - name: Reminders
+      href: guides/reminders.md
+    - name: State migration
+      href: guides/state-migration.md
+    - name: Erase personal data
+      href: guides/state-erasure.md
     - name: Topics
       href: guides/topics.md
     - name: Serialization
       href: guides/serialization.md
-    - name: Supervision
+    - name: Links, monitors and supervisors
       href: guides/supervision.md
-    - name: Hosting and shutdown
+- name: Worker pool
+  items:
+    - name: Worker pool
+      href: guides/pool.md
+    - name: Write pool jobs
+      href: guides/pool-jobs.md
+    - name: Pool failures and retries
+      href: guides/pool-failures.md
+    - name: Attach application nodes
+      href: guides/pool-attach.md
+    - name: Pools over ssh
+      href: guides/pool-networks.md
+    - name: Shell commands in parallel
+      href: guides/pool-shell.md
+- name: Hosting
+  items:
+    - name: Shutdown and health checks
       href: guides/hosting.md
+    - name: What Paxtor does to your process
+      href: guides/hosting-process.md
+    - name: Several clusters
+      href: guides/several-clusters.md
     - name: Web instances, workers and tools
       href: guides/roles.md
     - name: Startup classes and other containers
       href: guides/startup-class.md
-    - name: Testing
-      href: guides/testing.md
     - name: F#
       href: guides/fsharp.md
-    - name: Worker pool
-      href: guides/pool.md
-    - name: Pools over ssh
-      href: guides/pool-networks.md
-    - name: Shell commands
-      href: guides/pool-shell.md
-- name: Deploy
-  expanded: true
+    - name: Actors in F#
+      href: guides/fsharp-actors.md
+- name: Testing
   items:
-    - name: Choose a deployment
+    - name: Test clusters
+      href: guides/testing.md
+    - name: Test actors
+      href: guides/testing-actors.md
+    - name: Test queued jobs
+      href: guides/queue-testing.md
+    - name: Deterministic simulation
+      href: guides/testing-simulation.md
+- name: Deploy
+  items:
+    - name: Choose an engine and a deployment
       href: deploy/deployment.md
     - name: PostgreSQL
       href: deploy/postgresql.md
-    - name: Cluster and backups
+    - name: PostgreSQL failover and backups
+      href: deploy/postgresql-operations.md
+    - name: Set up a cluster
       href: deploy/cluster.md
-    - name: Kubernetes
+    - name: Change the voters
+      href: deploy/voters.md
+    - name: Back up and restore
+      href: deploy/backup.md
+    - name: Kubernetes and Helm
       href: deploy/kubernetes.md
+    - name: Operate on Kubernetes
+      href: deploy/kubernetes-operations.md
     - name: etcd
       href: deploy/etcd.md
     - name: Switch engines
       href: deploy/switch-engines.md
     - name: Security
       href: deploy/security.md
+    - name: Certificates
+      href: deploy/certificates.md
+    - name: Threat model
+      href: deploy/threat-model.md
     - name: Monitoring
       href: deploy/monitoring.md
+    - name: Dashboard
+      href: deploy/dashboard.md
 - name: Reference
-  expanded: true
   items:
     - name: Runbook
       href: runbook.md
@@ -123,7 +200,6 @@
     - name: Changelog
       href: ../CHANGELOG.md
 - name: Internals
-  expanded: true
   items:
     - name: Architecture
       href: internals/architecture.md

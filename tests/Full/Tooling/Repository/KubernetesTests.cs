@@ -101,7 +101,7 @@ public sealed class KubernetesTests(ContainerImage image)
         await pods.UntilReadyAsync(0, 1, 2);
     }
 
-    /// <summary>The steps of docs/deploy/kubernetes.md after two of three volumes are lost for good.</summary>
+    /// <summary>The steps of docs/deploy/kubernetes-operations.md after two of three volumes are lost.</summary>
     [Fact]
     [Trait("Run", "Long")]
     public async Task LastVolume_BecomesANewCluster_WhichTheOtherPodsJoin()

@@ -31,7 +31,7 @@ public sealed class TlsVersionTests
         await TalkAsync(a, b, wire.Endpoint);
         Assert.Equal((isTls12, isTls12), (a.Log.Has(Tls12), b.Log.Has(Tls12)));
 
-        // What docs/deploy/security.md says that an observer sees.
+        // What docs/deploy/certificates.md says that an observer sees.
         string seen = Encoding.Latin1.GetString(wire.Recorded);
         Assert.Equal(isTls12, seen.Contains("paxtor:a@x", StringComparison.Ordinal));
         Assert.DoesNotContain("from the dialer", seen, StringComparison.Ordinal);
