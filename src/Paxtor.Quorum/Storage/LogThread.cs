@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Paxtor.Quorum.Voter;
+using Paxtor.Quorum.Telemetry;
 
 namespace Paxtor.Quorum.Storage;
 

@@ -1,5 +1,5 @@
 using Paxtor.Foundation.Wire;
-using Paxtor.Quorum.Voter;
+using Paxtor.Quorum.Telemetry;
 using Paxtor.Raft;
 
 namespace Paxtor.Quorum.Storage;

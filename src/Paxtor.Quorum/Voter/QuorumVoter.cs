@@ -8,6 +8,7 @@ using Paxtor.Quorum.History;
 using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Storage;
+using Paxtor.Quorum.Telemetry;
 using Paxtor.Quorum.Wire;
 using Paxtor.Raft;
 using Paxtor.Transport;

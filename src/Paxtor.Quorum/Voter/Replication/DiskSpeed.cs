@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Time;
+using Paxtor.Quorum.Telemetry;
 using Paxtor.Raft;
 
 namespace Paxtor.Quorum.Voter;

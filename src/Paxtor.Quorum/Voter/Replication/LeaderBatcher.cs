@@ -2,6 +2,7 @@ using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.History;
 using Paxtor.Quorum.StateMachine;
+using Paxtor.Quorum.Telemetry;
 using Paxtor.Quorum.Wire;
 using Paxtor.Raft;
 

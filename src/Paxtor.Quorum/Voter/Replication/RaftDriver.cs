@@ -3,6 +3,7 @@ using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.History;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Storage;
+using Paxtor.Quorum.Telemetry;
 using Paxtor.Quorum.Wire;
 using Paxtor.Raft;
 

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Storage;
+using Paxtor.Quorum.Telemetry;
 using Paxtor.Raft;
 using Paxtor.Transport;
 

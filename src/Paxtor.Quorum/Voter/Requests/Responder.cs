@@ -1,3 +1,4 @@
+using Paxtor.Quorum.Telemetry;
 using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.Voter;

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.StateMachine;
+using Paxtor.Quorum.Telemetry;
 using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.Voter;

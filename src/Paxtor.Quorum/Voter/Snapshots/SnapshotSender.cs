@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Time;
 using Paxtor.Quorum.Storage;
+using Paxtor.Quorum.Telemetry;
 using Paxtor.Quorum.Wire;
 using Paxtor.Raft;
 

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Time;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Storage;
+using Paxtor.Quorum.Telemetry;
 using Paxtor.Raft;
 
 namespace Paxtor.Quorum.Voter;

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Time;
 using Paxtor.Quorum.Formation;
+using Paxtor.Quorum.Telemetry;
 
 namespace Paxtor.Quorum.Voter;
 

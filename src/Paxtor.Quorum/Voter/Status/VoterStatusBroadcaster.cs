@@ -4,6 +4,7 @@ using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Formation;
 using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.StateMachine;
+using Paxtor.Quorum.Telemetry;
 using Paxtor.Quorum.Wire;
 using Paxtor.Raft;
 

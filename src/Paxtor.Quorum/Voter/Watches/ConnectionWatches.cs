@@ -1,5 +1,6 @@
 using Paxtor.Coordination;
 using Paxtor.Quorum.StateMachine;
+using Paxtor.Quorum.Telemetry;
 using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.Voter;

@@ -2,7 +2,7 @@ using System.Diagnostics.Metrics;
 using Paxtor.Foundation;
 using Paxtor.Foundation.Boundary;
 
-namespace Paxtor.Quorum.Voter;
+namespace Paxtor.Quorum.Telemetry;
 
 /// <summary>The instruments of a voter, under the meter "Paxtor".</summary>
 internal static class QuorumMetrics

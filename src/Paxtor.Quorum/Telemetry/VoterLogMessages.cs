@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Paxtor.Quorum.Voter;
+namespace Paxtor.Quorum.Telemetry;
 
 /// <summary>The log messages of a voter.</summary>
 internal static partial class VoterLogMessages
