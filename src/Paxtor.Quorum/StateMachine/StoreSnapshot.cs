@@ -78,14 +78,14 @@ internal sealed class StoreSnapshot
         }
         else if ((index -= Leases.Length) < Records.Length)
         {
-            StoreCodec.WriteKeyValue(writer, StoreSnapshotProto.KeysField, Records[index]);
+            RecordCodec.WriteKeyValue(writer, StoreSnapshotProto.KeysField, Records[index]);
         }
         else
         {
             StoreChange change = Changes[index - Records.Length];
             int mark = writer.BeginMessage(StoreSnapshotProto.ChangesField);
             new StoreChangeProto(change.Kind, change.Revision).Write(writer);
-            StoreCodec.WriteKeyValue(writer, StoreChangeProto.RecordField, change.Record);
+            RecordCodec.WriteKeyValue(writer, StoreChangeProto.RecordField, change.Record);
             writer.EndMessage(mark);
         }
     }

@@ -138,7 +138,7 @@ internal sealed class StoreSnapshotReader(long revision, long grants, long compa
 
     private StoreRecord ReadChecked(ReadOnlySpan<byte> bytes)
     {
-        StoreRecord record = StoreCodec.ReadRecord(bytes);
+        StoreRecord record = RecordCodec.ReadRecord(bytes);
         if (
             record.CreateRevision < 1
             || record.ModRevision < record.CreateRevision

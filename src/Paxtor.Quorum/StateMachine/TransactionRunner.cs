@@ -149,7 +149,7 @@ internal ref struct BoundedResponse(ProtoWriter? writer, int bytesMax)
         if (IsPassed)
             return;
         bool omitsValue = omitValuesOver > 0 && record.Value.Length > omitValuesOver;
-        StoreCodec.WriteKeyValue(Writer!, OperationResultProto.ItemsField, record, omitsValue);
+        RecordCodec.WriteKeyValue(Writer!, OperationResultProto.ItemsField, record, omitsValue);
         IsPassed = Writer!.Length - start > bytesMax;
     }
 

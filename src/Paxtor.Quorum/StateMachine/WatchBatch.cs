@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
-using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.StateMachine;
 
@@ -28,7 +27,7 @@ internal sealed class WatchBatch(long upTo)
         get
         {
             if (encoded.Length == 0)
-                StoreCodec.WriteWatchEvents(encoded, Changes, Revision);
+                RecordCodec.WriteWatchEvents(encoded, Changes, Revision);
             return encoded.Written;
         }
     }

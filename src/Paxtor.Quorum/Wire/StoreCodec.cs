@@ -1,6 +1,5 @@
 using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
-using Paxtor.Quorum.StateMachine;
 
 namespace Paxtor.Quorum.Wire;
 
@@ -49,18 +48,6 @@ internal static class StoreCodec
         new ExpireLeasesProto(term).Write(writer);
         foreach (LeaseExpiry expiry in leases)
             new ExpiryProto(expiry.Lease, expiry.Grant).Write(writer, ExpireLeasesProto.ExpiriesField);
-        writer.EndMessage(mark);
-    }
-
-    /// <summary>Writes a transaction that deletes keys if all of them are attached to a lease.</summary>
-    public static void WriteDeleteOfLease(ProtoWriter writer, long lease, ReadOnlySpan<StoreRecord> records)
-    {
-        int mark = writer.BeginMessage(StoreRequestProto.TransactionField);
-        CompareView attached = new(target: CompareTarget.Lease, @operator: CompareOperator.Equal, number: lease);
-        foreach (StoreRecord record in records)
-            (attached with { Start = record.Key }).Write(writer, TransactionProto.ComparesField);
-        foreach (StoreRecord record in records)
-            new OperationView(OperationKind.Delete, record.Key).Write(writer, TransactionProto.ThenField);
         writer.EndMessage(mark);
     }
 
@@ -155,25 +142,6 @@ internal static class StoreCodec
     public static StoreException? ReadError(ReadOnlySpan<byte> response) =>
         StoreResponseProto.Read(response) is { HasError: true } answer ? ReadErrorBody(answer.Error) : null;
 
-    /// <summary>Writes a record as a <c>KeyValue</c> message.</summary>
-    internal static void WriteKeyValue(ProtoWriter writer, int field, StoreRecord record, bool omitsValue = false) =>
-        new KeyValueView
-        {
-            Key = record.Key,
-            Value = omitsValue ? default : record.Value,
-            CreateRevision = record.CreateRevision,
-            ModRevision = record.ModRevision,
-            Version = record.Version,
-            Lease = record.Lease,
-        }.Write(writer, field);
-
-    /// <summary>Reads a <c>KeyValue</c> message into a record of the tree.</summary>
-    internal static StoreRecord ReadRecord(ReadOnlySpan<byte> bytes)
-    {
-        KeyValueView view = KeyValueView.Read(bytes);
-        return new StoreRecord(view.Key, view.Value, view.CreateRevision, view.ModRevision, view.Version, view.Lease);
-    }
-
     /// <summary>Reads a <c>KeyValue</c> message.</summary>
     internal static KeyValue ReadKeyValue(ReadOnlySpan<byte> bytes)
     {
@@ -243,27 +211,7 @@ internal static class StoreCodec
         return new WatchRequest(keys, target.FromRevision);
     }
 
-    /// <summary>Writes a <c>WatchEvents</c> message.</summary>
-    internal static void WriteWatchEvents(ProtoWriter writer, ReadOnlySpan<StoreChange> changes, long revision)
-    {
-        foreach (ref readonly StoreChange change in changes)
-        {
-            int mark = writer.BeginMessage(WatchEventsProto.EventsField);
-            new WatchEventProto(change.Kind).Write(writer);
-            if (change.Kind == WatchEventKind.Put)
-                WriteKeyValue(writer, WatchEventProto.ItemField, change.Record);
-            else
-                new KeyValueView(change.Record.Key, modRevision: change.Revision).Write(
-                    writer,
-                    WatchEventProto.ItemField
-                );
-            writer.EndMessage(mark);
-        }
-
-        writer.Int64(WatchEventsProto.RevisionField, revision);
-    }
-
-    /// <summary>Reads a <c>WatchEvents</c> message; see <see cref="WatchBatch.Encoded"/>.</summary>
+    /// <summary>Reads a <c>WatchEvents</c> message; see <see cref="StateMachine.WatchBatch.Encoded"/>.</summary>
     /// <exception cref="WireFormatException">The message is malformed.</exception>
     public static WatchEvent[] ReadWatchEvents(ReadOnlySpan<byte> bytes, out long revision)
     {

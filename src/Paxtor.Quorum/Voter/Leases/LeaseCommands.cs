@@ -226,7 +226,7 @@ internal sealed class LeaseCommands(
             if (records.Count == 0)
                 return;
             command.Clear();
-            StoreCodec.WriteDeleteOfLease(command, lease.Id, CollectionsMarshal.AsSpan(records));
+            RecordCodec.WriteDeleteOfLease(command, lease.Id, CollectionsMarshal.AsSpan(records));
             outstanding++;
             batcher.AddOwn(command.Written, router);
             records.Clear();

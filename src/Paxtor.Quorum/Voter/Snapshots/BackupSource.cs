@@ -90,7 +90,7 @@ internal sealed class BackupSource(
             if (room < 0 && next > position)
                 break;
             if (records[next].Lease == 0)
-                StoreCodec.WriteKeyValue(page, BackupPageProto.KeysField, records[next]);
+                RecordCodec.WriteKeyValue(page, BackupPageProto.KeysField, records[next]);
         }
 
         bool isLast = next == records.Length;

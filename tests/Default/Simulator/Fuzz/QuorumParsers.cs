@@ -70,7 +70,7 @@ internal static class QuorumParsers
         new(
             "watch events",
             static input => Parser.Unless<WireFormatException>(() => StoreCodec.ReadWatchEvents(input, out _)),
-            Parser.Written(static w => StoreCodec.WriteWatchEvents(w, Machine().Capture().Changes, 9))
+            Parser.Written(static w => RecordCodec.WriteWatchEvents(w, Machine().Capture().Changes, 9))
         ),
         AccessParser.Make(),
         new(
@@ -108,7 +108,7 @@ internal static class QuorumParsers
         Parser.Written(static writer =>
         {
             new BackupPageProto(BackupStatus.More, 12, 3).Write(writer);
-            StoreCodec.WriteKeyValue(writer, BackupPageProto.KeysField, new StoreRecord("k"u8, "v"u8, 2, 3, 2, 0));
+            RecordCodec.WriteKeyValue(writer, BackupPageProto.KeysField, new StoreRecord("k"u8, "v"u8, 2, 3, 2, 0));
         });
 
     private static byte[] Report() =>

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.StateMachine;
-using Paxtor.Quorum.Wire;
 
 namespace Fuzz;
 
@@ -23,7 +22,7 @@ internal static class SnapshotHash
             int start = reader.Position - bytes.Length;
             if (field == 3)
             {
-                sum += StateHasher.Of(StoreCodec.ReadRecord(bytes));
+                sum += StateHasher.Of(RecordCodec.ReadRecord(bytes));
                 continue;
             }
 

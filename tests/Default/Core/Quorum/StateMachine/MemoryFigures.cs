@@ -94,7 +94,7 @@ public sealed class MemoryFigures(ITestOutputHelper output)
                 )
                     some.Add(record);
                 command.Clear();
-                StoreCodec.WriteDeleteOfLease(command, lease.Id, CollectionsMarshal.AsSpan(some));
+                RecordCodec.WriteDeleteOfLease(command, lease.Id, CollectionsMarshal.AsSpan(some));
                 started = TimeProvider.System.GetTimestamp();
                 stepped.Apply(command.Written, MachineKit.Term, null);
                 took += TimeProvider.System.GetElapsedTime(started);

@@ -132,7 +132,7 @@ internal sealed class FakeVoter(ClientKit kit, string name)
                 r
             )),
         ];
-        StoreCodec.WriteWatchEvents(payload, changes, toldUpTo);
+        RecordCodec.WriteWatchEvents(payload, changes, toldUpTo);
         writer.Clear();
         new WatchEventsFrame { Watch = watch }.WriteHead(writer, payload.Length);
         writer.Raw(payload.Written);
