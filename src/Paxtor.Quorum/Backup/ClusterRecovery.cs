@@ -1,8 +1,7 @@
 using System.Globalization;
 using Paxtor.Quorum.Client;
-using Paxtor.Quorum.Membership;
-using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Storage;
+using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.Backup;
 

@@ -1,8 +1,6 @@
 using Paxtor.Foundation.Wire;
-using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Storage;
-using Paxtor.Quorum.Voter;
 using Paxtor.Quorum.Wire;
 using Paxtor.Raft;
 
@@ -104,7 +102,7 @@ internal static class VoterDirectoryReader
                 newest = QuorumMembers.ReadConfiguration(entry.Data);
         }
 
-        return QuorumMembers.Of(newest, identity.Voters);
+        return identity.MembersIn(newest);
     }
 
     private static void Apply(StoreStateMachine machine, in RaftEntry entry)

@@ -1,7 +1,7 @@
 using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Formation;
-using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.Storage;
+using Paxtor.Quorum.Wire;
 using Paxtor.Raft;
 
 namespace Paxtor.Quorum.Backup;
@@ -36,10 +36,7 @@ internal static class VoterDirectoryWriter
         storage.SaveIdentity(identity with { ClusterId = clusterId, State = FormationState.Formed, HasLists = true });
 
         // With a list, clients learn these voters although their settings name the former ones.
-        QuorumMembers members = QuorumMembers.Of(
-            new RaftConfiguration(identity.Voters.Select(static v => v.Id)),
-            identity.Voters
-        );
+        QuorumMembers members = identity.MembersIn(new RaftConfiguration(identity.Voters.Select(static v => v.Id)));
         RaftConfiguration configuration = QuorumMembers.ReadConfiguration((members with { Level = 1 }).ToBytes());
         SnapshotData snapshot = new(new RaftSnapshot(Index, 1, configuration), state);
         storage.Install(snapshot);

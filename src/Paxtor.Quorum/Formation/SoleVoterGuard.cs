@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.Storage;
 using Paxtor.Quorum.Voter;
 using Paxtor.Quorum.Wire;

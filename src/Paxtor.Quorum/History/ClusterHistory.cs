@@ -2,9 +2,9 @@ using System.Globalization;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Wire;
-using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Voter;
+using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.History;
 

@@ -1,3 +1,4 @@
+using Paxtor.Quorum.Wire;
 using Paxtor.Raft;
 
 namespace Paxtor.Quorum.Storage;

@@ -1,4 +1,5 @@
 using Paxtor.Foundation.Wire;
+using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.Storage;
 

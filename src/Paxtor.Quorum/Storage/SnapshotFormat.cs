@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using Paxtor.Foundation.Wire;
-using Paxtor.Quorum.Membership;
+using Paxtor.Quorum.Wire;
 using Paxtor.Raft;
 
 namespace Paxtor.Quorum.Storage;
@@ -55,7 +55,7 @@ internal static class SnapshotFormat
     {
         SnapshotHeaderProto header = SnapshotHeaderProto.Read(body);
         return (
-            Describe(
+            RaftCodec.DescribeSnapshot(
                 header.Index,
                 header.Term,
                 header.Voters.Numbers(),
@@ -65,34 +65,6 @@ internal static class SnapshotFormat
             new Id128(header.ClusterHigh, header.ClusterLow),
             header.LengthBytes
         );
-    }
-
-    /// <summary>Makes the description of a snapshot that was read from a file or from another voter.</summary>
-    /// <param name="index">The last entry in it.</param>
-    /// <param name="term">The term of that entry.</param>
-    /// <param name="voters">The ids of the voters.</param>
-    /// <param name="learners">The ids of the learners.</param>
-    /// <param name="members">The data of the configuration; empty if the cluster never changed its members.</param>
-    /// <exception cref="WireFormatException">The list of voters is invalid.</exception>
-    public static RaftSnapshot Describe(
-        ulong index,
-        ulong term,
-        ulong[] voters,
-        ulong[] learners,
-        ReadOnlyMemory<byte> members
-    )
-    {
-        try
-        {
-            RaftConfiguration configuration = new(voters, learners, members);
-            if (!members.IsEmpty && !QuorumMembers.ReadConfiguration(members).Equals(configuration))
-                throw new WireFormatException("a snapshot has two membership lists");
-            return new RaftSnapshot(index, term, configuration);
-        }
-        catch (ArgumentException e)
-        {
-            throw new WireFormatException("a snapshot's configuration is invalid", e);
-        }
     }
 
     /// <summary>Reads the fixed part of a header. Returns false if it is not one.</summary>

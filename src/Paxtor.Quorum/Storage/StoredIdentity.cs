@@ -1,3 +1,7 @@
+using Paxtor.Foundation.Wire;
+using Paxtor.Quorum.Wire;
+using Paxtor.Raft;
+
 namespace Paxtor.Quorum.Storage;
 
 /// <summary>The identity of a voter, in the file <c>meta</c> of its data directory.</summary>
@@ -50,6 +54,18 @@ internal sealed record StoredIdentity
     /// founds a cluster. Otherwise the founders could found a second one, after all voters have moved to other nodes.
     /// </summary>
     public bool OnlyJoins { get; init; }
+
+    /// <summary>Returns the members in a configuration of the core; the founders if it has no data.</summary>
+    /// <exception cref="WireFormatException">The data of the configuration is malformed.</exception>
+    public QuorumMembers MembersIn(RaftConfiguration configuration)
+    {
+        if (!configuration.Data.IsEmpty)
+            return QuorumMembers.Read(configuration.Data.Span);
+        return new QuorumMembers
+        {
+            Members = [.. Voters.Select(static v => new QuorumMember(v.Id, v.Name, v.EndPoint) { IsVoter = true })],
+        };
+    }
 }
 
 /// <summary>A voter that was configured when the directory was created.</summary>
@@ -63,28 +79,4 @@ internal sealed record StoredVoter(string Name, ulong Id, string EndPoint)
     /// the list of members has one. Empty if the voter has not shown any.
     /// </summary>
     public ReadOnlyMemory<byte> PublicKey { get; init; }
-}
-
-/// <summary>
-/// The steps of a voter while its cluster is formed; see <see cref="Formation.FormationProtocol"/>. The numbers are
-/// part of the disk and wire formats.
-/// </summary>
-internal enum FormationState
-{
-    /// <summary>The voter belongs to no cluster.</summary>
-    Empty = 0,
-
-    /// <summary>
-    /// The voter knows the id of the new cluster. No voter has a log yet. The voter goes back to <see cref="Empty"/> if
-    /// another cluster works already.
-    /// </summary>
-    Prepared = 1,
-
-    /// <summary>
-    /// The voter belongs to the cluster for ever, because all voters were prepared. It has no log yet.
-    /// </summary>
-    Promised = 2,
-
-    /// <summary>The voter has a log, because all voters have promised.</summary>
-    Formed = 3,
 }

@@ -1,5 +1,3 @@
-using Paxtor.Quorum.Membership;
-
 namespace Paxtor.Quorum.Storage;
 
 /// <summary>

@@ -1,4 +1,4 @@
-using Paxtor.Quorum.Membership;
+using Paxtor.Quorum.Wire;
 using Paxtor.Raft;
 
 namespace Paxtor.Quorum.Storage;

@@ -2,8 +2,8 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Coordination;
 using Paxtor.Quorum.Client;
-using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.StateMachine;
+using Paxtor.Quorum.Storage;
 
 namespace Paxtor.Quorum.Voter;
 

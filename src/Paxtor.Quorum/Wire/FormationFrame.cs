@@ -1,5 +1,4 @@
 using Paxtor.Foundation.Wire;
-using Paxtor.Quorum.Storage;
 
 namespace Paxtor.Quorum.Wire;
 
@@ -50,7 +49,7 @@ internal sealed record FormationFrame
     /// <summary>The sender's failure zone; empty if it has none.</summary>
     public string Zone { get; init; } = "";
 
-    /// <summary>The newest <see cref="Membership.QuorumMembers.Level"/> that the sender knows.</summary>
+    /// <summary>The newest <see cref="QuorumMembers.Level"/> that the sender knows.</summary>
     public int Level { get; init; }
 
     /// <summary>

@@ -4,8 +4,8 @@ using Paxtor.Raft;
 namespace Paxtor.Quorum.Wire;
 
 /// <summary>
-/// Encodes and decodes Raft messages. A message has a head, which differs for each follower, and a body with the
-/// entries, which is encoded once for all followers.
+/// Encodes and decodes Raft messages, and checks the descriptions of snapshots. A message has a head, which differs for
+/// each follower, and a body with the entries, which is encoded once for all followers.
 /// </summary>
 internal static class RaftCodec
 {
@@ -57,6 +57,34 @@ internal static class RaftCodec
             Transfer = raft.Transfer,
             Entries = raft.Entries.Count == 0 ? null : ReadEntries(raft, message),
         };
+    }
+
+    /// <summary>Makes the description of a snapshot that was read from a file or from another voter.</summary>
+    /// <param name="index">The last entry in it.</param>
+    /// <param name="term">The term of that entry.</param>
+    /// <param name="voters">The ids of the voters.</param>
+    /// <param name="learners">The ids of the learners.</param>
+    /// <param name="members">The data of the configuration; empty if the cluster never changed its members.</param>
+    /// <exception cref="WireFormatException">The list of voters is invalid.</exception>
+    public static RaftSnapshot DescribeSnapshot(
+        ulong index,
+        ulong term,
+        ulong[] voters,
+        ulong[] learners,
+        ReadOnlyMemory<byte> members
+    )
+    {
+        try
+        {
+            RaftConfiguration configuration = new(voters, learners, members);
+            if (!members.IsEmpty && !QuorumMembers.ReadConfiguration(members).Equals(configuration))
+                throw new WireFormatException("a snapshot has two membership lists");
+            return new RaftSnapshot(index, term, configuration);
+        }
+        catch (ArgumentException e)
+        {
+            throw new WireFormatException("a snapshot's configuration is invalid", e);
+        }
     }
 
     private static RaftEntry[] ReadEntries(in RaftProto raft, ReadOnlySpan<byte> message)

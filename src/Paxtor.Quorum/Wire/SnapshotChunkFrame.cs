@@ -1,5 +1,4 @@
 using Paxtor.Foundation.Wire;
-using Paxtor.Quorum.Storage;
 using Paxtor.Raft;
 
 namespace Paxtor.Quorum.Wire;
@@ -32,7 +31,13 @@ internal readonly ref partial struct SnapshotChunkFrame
 
     /// <summary>Returns the description of a part's snapshot. An answer has only its index and term.</summary>
     public RaftSnapshot Describe() =>
-        SnapshotFormat.Describe(SnapshotIndex, SnapshotTerm, Voters.Numbers(), Learners.Numbers(), Members.ToArray());
+        RaftCodec.DescribeSnapshot(
+            SnapshotIndex,
+            SnapshotTerm,
+            Voters.Numbers(),
+            Learners.Numbers(),
+            Members.ToArray()
+        );
 
     partial void Validate()
     {

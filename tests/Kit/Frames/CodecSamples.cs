@@ -1,6 +1,4 @@
 using Paxtor.Foundation.Wire;
-using Paxtor.Quorum.Membership;
-using Paxtor.Quorum.Storage;
 using Paxtor.Quorum.Wire;
 using Paxtor.Raft;
 

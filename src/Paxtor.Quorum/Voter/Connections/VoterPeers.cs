@@ -3,7 +3,6 @@ using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Formation;
 using Paxtor.Quorum.History;
-using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.Storage;
 using Paxtor.Quorum.Wire;
 using Paxtor.Raft;
@@ -192,6 +191,5 @@ internal sealed class VoterPeers(
             formation.TellRemoved(connection, now);
     }
 
-    private QuorumMembers MembersOf(RaftConfiguration configuration) =>
-        QuorumMembers.Of(configuration, formation.Identity.Voters);
+    private QuorumMembers MembersOf(RaftConfiguration configuration) => formation.Identity.MembersIn(configuration);
 }

@@ -58,7 +58,7 @@ internal sealed partial class MembershipLeader(
         get
         {
             if (!ReferenceEquals(known?.Read, raft.Configuration))
-                known = (raft.Configuration, QuorumMembers.Of(raft.Configuration, formation.Identity.Voters));
+                known = (raft.Configuration, formation.Identity.MembersIn(raft.Configuration));
             return known!.Value.Members;
         }
     }

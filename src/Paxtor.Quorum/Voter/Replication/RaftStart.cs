@@ -1,9 +1,9 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
-using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Storage;
 using Paxtor.Quorum.Telemetry;
+using Paxtor.Quorum.Wire;
 using Paxtor.Raft;
 using Paxtor.Transport;
 

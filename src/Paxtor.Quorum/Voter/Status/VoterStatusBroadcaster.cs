@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Time;
 using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Formation;
-using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Telemetry;
 using Paxtor.Quorum.Wire;

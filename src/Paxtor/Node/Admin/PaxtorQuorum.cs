@@ -2,6 +2,7 @@ using Paxtor.Coordination;
 using Paxtor.Node;
 using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Membership;
+using Paxtor.Quorum.Wire;
 using Paxtor.Store;
 
 namespace Paxtor;

@@ -1,4 +1,5 @@
 using Paxtor.Quorum.Membership;
+using Paxtor.Quorum.Wire;
 
 namespace Paxtor;
 

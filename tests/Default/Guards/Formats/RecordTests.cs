@@ -1,8 +1,8 @@
 using Paxtor.Fixtures;
 using Paxtor.Quorum.Backup;
-using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Storage;
+using Paxtor.Quorum.Wire;
 using Paxtor.Raft;
 
 namespace Paxtor.Formats.Tests;

@@ -1,10 +1,10 @@
 using Paxtor.Coordination;
 using Paxtor.Quorum.Backup;
 using Paxtor.Quorum.Client;
-using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Storage;
 using Paxtor.Quorum.Tests.Storage;
+using Paxtor.Quorum.Wire;
 using Paxtor.Testing.Disks;
 
 namespace Paxtor.Quorum.Tests.Backup;

@@ -1,4 +1,3 @@
-using Paxtor.Quorum.Storage;
 using Paxtor.Quorum.Tests.Voter.Kit;
 using Paxtor.Quorum.Wire;
 using Paxtor.Raft;

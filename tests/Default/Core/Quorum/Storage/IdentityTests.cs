@@ -1,5 +1,5 @@
-using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.Storage;
+using Paxtor.Quorum.Wire;
 using Paxtor.Testing.Disks;
 
 namespace Paxtor.Quorum.Tests.Storage;

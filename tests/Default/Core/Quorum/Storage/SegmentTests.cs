@@ -1,4 +1,5 @@
 using Paxtor.Quorum.Storage;
+using Paxtor.Quorum.Wire;
 using Paxtor.Raft;
 using Paxtor.Testing.Disks;
 

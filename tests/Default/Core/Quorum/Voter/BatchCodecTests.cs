@@ -1,5 +1,4 @@
 using Paxtor.Foundation.Wire;
-using Paxtor.Quorum.Voter;
 using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.Tests.Voter;

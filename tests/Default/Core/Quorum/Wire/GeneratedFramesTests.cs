@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using Paxtor.Quorum.Storage;
 using Paxtor.Quorum.Tests.Voter.Kit;
 using Paxtor.Quorum.Voter;
 using Paxtor.Quorum.Wire;

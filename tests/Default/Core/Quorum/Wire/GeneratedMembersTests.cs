@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.Membership;
+using Paxtor.Quorum.Wire;
 using Paxtor.Raft;
 using Proto = Paxtor.Frames.V1;
 

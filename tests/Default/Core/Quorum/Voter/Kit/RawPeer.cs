@@ -1,6 +1,7 @@
 using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.Membership;
+using Paxtor.Quorum.Storage;
 using Paxtor.Quorum.Wire;
 using Paxtor.Testing;
 using Paxtor.Testing.Network;

@@ -1,8 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
-using Paxtor.Quorum.Storage;
 
-namespace Paxtor.Quorum.Membership;
+namespace Paxtor.Quorum.Storage;
 
 /// <summary>
 /// The key of a member of the quorum, in the file <c>member.key</c> of its data directory. It proves the member's id to

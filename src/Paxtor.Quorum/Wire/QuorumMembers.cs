@@ -1,9 +1,7 @@
 using Paxtor.Foundation.Wire;
-using Paxtor.Quorum.Storage;
-using Paxtor.Quorum.Wire;
 using Paxtor.Raft;
 
-namespace Paxtor.Quorum.Membership;
+namespace Paxtor.Quorum.Wire;
 
 /// <summary>
 /// The members of the quorum, and the voters that an operator wants. It is the data of a configuration entry in the
@@ -43,21 +41,6 @@ internal sealed record QuorumMembers
     public bool IsAtGoal =>
         Members.All(static m => m is { IsVoter: true, IsLeaving: false })
         && (Goal.Count == 0 || Members.Select(static m => m.Name).ToHashSet().SetEquals(Goal));
-
-    /// <summary>Returns the members in a configuration of the core.</summary>
-    /// <param name="configuration">The configuration.</param>
-    /// <param name="founders">The founders of the cluster.</param>
-    /// <exception cref="WireFormatException">The data of the configuration is malformed.</exception>
-    public static QuorumMembers Of(RaftConfiguration configuration, IReadOnlyList<StoredVoter> founders) =>
-        configuration.Data.IsEmpty
-            ? new QuorumMembers
-            {
-                Members =
-                [
-                    .. founders.Select(static f => new QuorumMember(f.Id, f.Name, f.EndPoint) { IsVoter = true }),
-                ],
-            }
-            : Read(configuration.Data.Span);
 
     /// <summary>Reads the configuration of the core in the data of an entry.</summary>
     /// <exception cref="WireFormatException">The data is malformed.</exception>
