@@ -2,8 +2,9 @@ using System.Globalization;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Wire;
+using Paxtor.Quorum.Access;
+using Paxtor.Quorum.Leases;
 using Paxtor.Quorum.StateMachine;
-using Paxtor.Quorum.Voter;
 using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.History;
@@ -142,12 +143,15 @@ internal sealed class ClusterHistory(string voter, StoreStateMachine machine, IS
     /// The other voters cannot derive this from the revocation: only the leader knows whether the session's own node
     /// requested it, or another node after a crash.
     /// </remarks>
-    public LogNote? DescribeRevocation(LeaseId id, in RequestOrigin origin)
+    /// <param name="id">The lease.</param>
+    /// <param name="sender">The node from which this voter received the request, or null.</param>
+    /// <param name="isForwarded">Whether that node is a voter that forwarded it.</param>
+    public LogNote? DescribeRevocation(LeaseId id, string? sender, bool isForwarded)
     {
         if (machine.FindLease(id) is not { } lease || FindSession(lease) is not { } session)
             return null;
-        bool isOwn = origin.Connection?.Name == session.Node;
-        return isOwn || !origin.IsForwarded ? new LogNote { Lease = id.Value, IsCrash = !isOwn } : null;
+        bool isOwn = sender == session.Node;
+        return isOwn || !isForwarded ? new LogNote { Lease = id.Value, IsCrash = !isOwn } : null;
     }
 
     /// <summary>Adds the events of the leader that this voter has missed while it was down or cut off.</summary>

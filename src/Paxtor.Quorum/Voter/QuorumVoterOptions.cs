@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Coordination;
+using Paxtor.Quorum.Access;
 using Paxtor.Quorum.Client;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Storage;

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Paxtor.Quorum.Access;
 using Paxtor.Quorum.Wire;
 using Paxtor.Transport;
 

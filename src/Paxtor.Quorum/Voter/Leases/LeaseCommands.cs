@@ -1,6 +1,7 @@
 using System.Runtime.InteropServices;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
+using Paxtor.Quorum.Leases;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Wire;
 

@@ -1,6 +1,7 @@
 using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.History;
+using Paxtor.Quorum.Leases;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Telemetry;
 using Paxtor.Quorum.Wire;
@@ -162,7 +163,7 @@ internal sealed class LeaderBatcher(
     private void Revoke(in RequestOrigin origin, ReadOnlySpan<byte> request, RequestRouter router)
     {
         LeaseId lease = StoreCodec.ReadLease(request);
-        if (history.DescribeRevocation(lease, origin) is { } note)
+        if (history.DescribeRevocation(lease, origin.Connection?.Name, origin.IsForwarded) is { } note)
         {
             own.Clear();
             StoreCodec.WriteTransaction(own, note.ToTransaction());

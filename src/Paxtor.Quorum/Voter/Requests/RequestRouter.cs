@@ -1,5 +1,6 @@
 using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Wire;
+using Paxtor.Quorum.Access;
 using Paxtor.Quorum.History;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Wire;

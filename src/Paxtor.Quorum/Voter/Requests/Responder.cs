@@ -1,3 +1,4 @@
+using Paxtor.Quorum.Access;
 using Paxtor.Quorum.Telemetry;
 using Paxtor.Quorum.Wire;
 

@@ -1,5 +1,6 @@
 using System.Text;
 using Paxtor.Coordination;
+using Paxtor.Quorum.Access;
 using Paxtor.Quorum.Client;
 using Paxtor.Quorum.History;
 using Paxtor.Quorum.Membership;

@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using Paxtor.Coordination;
+using Paxtor.Quorum.Leases;
 using Paxtor.Quorum.StateMachine;
-using Paxtor.Quorum.Voter;
 using Paxtor.Quorum.Wire;
 using Proto = Paxtor.Store.V1;
 

@@ -1,8 +1,8 @@
 using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
+using Paxtor.Quorum.Leases;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Tests.StateMachine;
-using Paxtor.Quorum.Voter;
 using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.Tests.Voter;

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
+using Paxtor.Quorum.Access;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Tests.Voter.Kit;
-using Paxtor.Quorum.Voter;
 using Paxtor.Quorum.Wire;
 using Paxtor.Testing;
 using Paxtor.Transport;

@@ -1,6 +1,6 @@
 using Google.Protobuf;
+using Paxtor.Quorum.Access;
 using Paxtor.Quorum.Tests.Voter.Kit;
-using Paxtor.Quorum.Voter;
 using Paxtor.Quorum.Wire;
 using Paxtor.Raft;
 using Paxtor.Transport;

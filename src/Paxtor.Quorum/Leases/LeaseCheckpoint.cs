@@ -3,7 +3,7 @@ using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Wire;
 
-namespace Paxtor.Quorum.Voter;
+namespace Paxtor.Quorum.Leases;
 
 /// <summary>
 /// The remaining time of a lease, which a leader records for the leaders after it. It is a <c>LeaseCheckpoint</c>

@@ -1,7 +1,7 @@
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Transport;
 
-namespace Paxtor.Quorum.Voter;
+namespace Paxtor.Quorum.Access;
 
 /// <summary>
 /// Decides which requests a peer may make. That depends on the keys, which only the code above the store knows.

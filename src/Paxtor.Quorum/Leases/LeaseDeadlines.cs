@@ -3,7 +3,7 @@ using Paxtor.Coordination;
 using Paxtor.Foundation.Time;
 using Paxtor.Quorum.StateMachine;
 
-namespace Paxtor.Quorum.Voter;
+namespace Paxtor.Quorum.Leases;
 
 /// <summary>The outcome of <see cref="LeaseDeadlines.TryRenew"/>.</summary>
 internal enum LeaseRenewal

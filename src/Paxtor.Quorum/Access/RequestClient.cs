@@ -2,7 +2,7 @@ using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.Wire;
 using Paxtor.Transport;
 
-namespace Paxtor.Quorum.Voter;
+namespace Paxtor.Quorum.Access;
 
 /// <summary>The client of a request, if the request must be checked or logged.</summary>
 /// <param name="Name">The name of the client.</param>
