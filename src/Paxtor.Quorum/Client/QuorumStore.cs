@@ -3,6 +3,7 @@ using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Wire;
+using Paxtor.Quorum.Connections;
 using Paxtor.Quorum.History;
 using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.Voter;

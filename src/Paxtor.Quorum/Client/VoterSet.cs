@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
+using Paxtor.Quorum.Connections;
 using Paxtor.Quorum.Voter;
 using Paxtor.Quorum.Wire;
 using Paxtor.Transport;

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Time;
+using Paxtor.Quorum.Connections;
 using Paxtor.Quorum.Telemetry;
-using Paxtor.Quorum.Voter;
 
 namespace Paxtor.Quorum.Formation;
 

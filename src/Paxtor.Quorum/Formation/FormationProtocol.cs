@@ -1,6 +1,6 @@
+using Paxtor.Quorum.Connections;
 using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.Storage;
-using Paxtor.Quorum.Voter;
 using Paxtor.Quorum.Wire;
 using Paxtor.Raft;
 using Paxtor.Transport;
@@ -45,7 +45,7 @@ namespace Paxtor.Quorum.Formation;
 /// </remarks>
 internal sealed class FormationProtocol
 {
-    private readonly QuorumVoterOptions options;
+    private readonly FormationOptions options;
     private readonly Random random;
     private readonly PeerConnections connections;
     private readonly Outbox outbox;
@@ -59,7 +59,7 @@ internal sealed class FormationProtocol
     private bool otherClusterWorks;
 
     public FormationProtocol(
-        QuorumVoterOptions options,
+        FormationOptions options,
         StoredIdentity identity,
         INetwork network,
         Random random,

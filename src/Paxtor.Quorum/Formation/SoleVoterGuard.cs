@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Quorum.Storage;
-using Paxtor.Quorum.Voter;
 using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.Formation;
@@ -18,7 +17,7 @@ namespace Paxtor.Quorum.Formation;
 /// <para>Both stop when a working cluster counts this node among its voters, whatever the settings say: this directory
 /// has then taken the place of one that was lost.</para>
 /// </remarks>
-internal sealed partial class SoleVoterGuard(QuorumVoterOptions options, ILogger logger)
+internal sealed partial class SoleVoterGuard(FormationOptions options, ILogger logger)
 {
     private readonly List<string> unheard = [.. options.Voters.Select(static v => v.Name).Except([options.Name])];
 

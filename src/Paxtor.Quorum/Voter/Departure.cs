@@ -1,4 +1,5 @@
 using Paxtor.Foundation.Time;
+using Paxtor.Quorum.Connections;
 using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.Voter;

@@ -3,6 +3,7 @@ using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.Client;
+using Paxtor.Quorum.Connections;
 using Paxtor.Quorum.Formation;
 using Paxtor.Quorum.History;
 using Paxtor.Quorum.Membership;
@@ -126,13 +127,14 @@ internal sealed class QuorumVoter : INetworkHandler
         History = new ClusterHistory(options.Name, Machine, options.Access, clock);
         Machine.Observer = History;
         router = new RequestRouter(options, clock, responder, outbox, this, refusals, Machine);
-        watches = new WatchServer(options, loop, outbox, Machine);
+        watches = new WatchServer(options.Limits, options.MaxWatchesPerConnection, loop, outbox, Machine);
         problems = new FormationProblems(clock, logger);
-        guard = new SoleVoterGuard(options, logger);
+        FormationOptions formationOptions = options.ForFormation();
+        guard = new SoleVoterGuard(formationOptions, logger);
         status = new(options, identity.ClusterId, clock, connections, outbox, owner, guard, logger);
         worker = startWorker(new LogWorkerRelay(loop, new WorkerReports(this)));
         formation = new FormationProtocol(
-            options,
+            formationOptions,
             identity,
             network,
             loop.Random,

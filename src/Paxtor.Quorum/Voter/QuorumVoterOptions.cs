@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Coordination;
 using Paxtor.Quorum.Access;
 using Paxtor.Quorum.Client;
+using Paxtor.Quorum.Formation;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Storage;
 
@@ -191,6 +192,19 @@ internal sealed record QuorumVoterOptions
 
     /// <summary>The election time-out in ticks where no node was late for some minutes: four heartbeats.</summary>
     internal int CalmElectionTicks => Math.Min(4 * TicksPerHeartbeat, ElectionTicks);
+
+    /// <summary>Returns the settings for founding or joining a cluster.</summary>
+    public FormationOptions ForFormation() =>
+        new()
+        {
+            Name = Name,
+            Voters = Voters,
+            Endpoint = Endpoint,
+            Zone = Zone,
+            MayFound = MayFound,
+            FoundsAlone = FoundsAlone,
+            Key = Key,
+        };
 
     /// <summary>Throws if a setting is out of range, or contradicts another.</summary>
     /// <exception cref="ArgumentException">The message names the setting.</exception>

@@ -1,5 +1,6 @@
 using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
+using Paxtor.Quorum.Connections;
 using Paxtor.Raft;
 
 namespace Paxtor.Quorum.Voter;

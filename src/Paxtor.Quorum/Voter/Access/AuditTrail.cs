@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Time;
+using Paxtor.Quorum.Connections;
 using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.Voter;

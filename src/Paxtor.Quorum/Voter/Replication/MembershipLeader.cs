@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Wire;
-using Paxtor.Quorum.Client;
+using Paxtor.Quorum.Connections;
 using Paxtor.Quorum.Formation;
 using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.Storage;

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Wire;
+using Paxtor.Quorum.Connections;
 using Paxtor.Quorum.History;
 using Paxtor.Quorum.Leases;
 using Paxtor.Quorum.StateMachine;

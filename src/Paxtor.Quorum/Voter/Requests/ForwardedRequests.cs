@@ -1,3 +1,4 @@
+using Paxtor.Quorum.Connections;
 using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.Voter;

@@ -1,6 +1,7 @@
 using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.Access;
+using Paxtor.Quorum.Connections;
 using Paxtor.Quorum.History;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Wire;

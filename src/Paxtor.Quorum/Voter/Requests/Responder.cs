@@ -1,4 +1,5 @@
 using Paxtor.Quorum.Access;
+using Paxtor.Quorum.Connections;
 using Paxtor.Quorum.Telemetry;
 using Paxtor.Quorum.Wire;
 

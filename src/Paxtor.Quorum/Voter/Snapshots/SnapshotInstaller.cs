@@ -1,3 +1,4 @@
+using Paxtor.Quorum.Connections;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Storage;
 using Paxtor.Quorum.Wire;

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Time;
+using Paxtor.Quorum.Connections;
 using Paxtor.Quorum.Storage;
 using Paxtor.Quorum.Telemetry;
 using Paxtor.Quorum.Wire;

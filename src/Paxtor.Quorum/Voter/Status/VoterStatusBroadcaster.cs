@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Time;
 using Paxtor.Quorum.Client;
+using Paxtor.Quorum.Connections;
 using Paxtor.Quorum.Formation;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Telemetry;

@@ -1,8 +1,8 @@
 using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.Client;
+using Paxtor.Quorum.Connections;
 using Paxtor.Quorum.Tests.Client.Kit;
-using Paxtor.Quorum.Voter;
 using Paxtor.Quorum.Wire;
 using Paxtor.Testing;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Paxtor.Quorum.Connections;
 using Paxtor.Quorum.Formation;
-using Paxtor.Quorum.Voter;
 using Paxtor.Transport;
 
 namespace Paxtor.Quorum.Tests.Formation;

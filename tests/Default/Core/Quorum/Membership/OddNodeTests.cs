@@ -1,4 +1,4 @@
-using Paxtor.Quorum.Client;
+using Paxtor.Quorum.Connections;
 using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.Storage;
 using Paxtor.Quorum.Tests.Voter.Kit;

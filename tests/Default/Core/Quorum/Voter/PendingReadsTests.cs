@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Paxtor.Quorum.Connections;
 using Paxtor.Quorum.Tests.Voter.Kit;
 using Paxtor.Quorum.Voter;
 using Paxtor.Testing;

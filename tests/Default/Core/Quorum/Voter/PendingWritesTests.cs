@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Foundation.Loop;
+using Paxtor.Quorum.Connections;
 using Paxtor.Quorum.Tests.Voter.Kit;
 using Paxtor.Quorum.Voter;
 using Paxtor.Quorum.Wire;

@@ -3,7 +3,7 @@ using Paxtor.Quorum.Access;
 using Paxtor.Quorum.Wire;
 using Paxtor.Transport;
 
-namespace Paxtor.Quorum.Voter;
+namespace Paxtor.Quorum.Connections;
 
 /// <summary>
 /// The connection of a voter to a peer, or to the client in its own node. The object stays when the connection is lost.

@@ -1,7 +1,8 @@
 using Microsoft.Extensions.Logging;
+using Paxtor.Quorum.Client;
 using Paxtor.Transport;
 
-namespace Paxtor.Quorum.Client;
+namespace Paxtor.Quorum.Connections;
 
 /// <summary>
 /// Keeps connections to voters. The address in the list of members and that in the settings are tried in turn: all

@@ -1,6 +1,6 @@
 using Paxtor.Transport;
 
-namespace Paxtor.Quorum.Voter;
+namespace Paxtor.Quorum.Connections;
 
 /// <summary>The connections of a voter to its peers, by peer id and, for members of the quorum, by Raft id.</summary>
 internal sealed class PeerConnections(INetwork network, string localName)

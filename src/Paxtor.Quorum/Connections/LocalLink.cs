@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using Paxtor.Foundation.Loop;
 
-namespace Paxtor.Quorum.Voter;
+namespace Paxtor.Quorum.Connections;
 
 /// <summary>
 /// Sends frames to the client in the same node. They gather in a buffer, and the client gets them in an item of the
@@ -65,7 +65,7 @@ internal sealed class LocalLink(EventLoop loop) : LoopItem
 
 /// <summary>
 /// The client in the same node as a voter. It uses the same frames as clients on other nodes, but no network. See
-/// <see cref="QuorumVoter.AttachClient"/>.
+/// <see cref="Voter.QuorumVoter.AttachClient"/>.
 /// </summary>
 internal interface ILocalClient
 {

@@ -2,7 +2,7 @@ using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.Wire;
 using Paxtor.Transport;
 
-namespace Paxtor.Quorum.Voter;
+namespace Paxtor.Quorum.Connections;
 
 /// <summary>
 /// Sends all frames of a voter. An answer that finds no room in the queue of a connection waits. If too many answers

@@ -3,7 +3,7 @@ using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Telemetry;
 using Paxtor.Quorum.Wire;
 
-namespace Paxtor.Quorum.Voter;
+namespace Paxtor.Quorum.Connections;
 
 /// <summary>
 /// The watches of a connection. Changes that find no room in its queue stay in the store's history, and are sent later.

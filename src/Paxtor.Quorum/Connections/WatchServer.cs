@@ -4,7 +4,7 @@ using Paxtor.Foundation.Wire;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Wire;
 
-namespace Paxtor.Quorum.Voter;
+namespace Paxtor.Quorum.Connections;
 
 /// <summary>The watches of all connections. They get the changes that this voter has applied.</summary>
 internal sealed class WatchServer
@@ -17,7 +17,8 @@ internal sealed class WatchServer
     /// </summary>
     private static readonly TimeSpan CrowdPause = TimeSpan.FromMilliseconds(200);
 
-    private readonly QuorumVoterOptions options;
+    private readonly StoreLimits limits;
+    private readonly int maxPerConnection;
     private readonly Outbox outbox;
     private readonly StoreStateMachine machine;
     private readonly LoopTimer retry;
@@ -27,9 +28,16 @@ internal sealed class WatchServer
     private bool crowdArmed;
     private bool refusing = true;
 
-    public WatchServer(QuorumVoterOptions options, EventLoop loop, Outbox outbox, StoreStateMachine machine)
+    public WatchServer(
+        StoreLimits limits,
+        int maxPerConnection,
+        EventLoop loop,
+        Outbox outbox,
+        StoreStateMachine machine
+    )
     {
-        this.options = options;
+        this.limits = limits;
+        this.maxPerConnection = maxPerConnection;
         this.outbox = outbox;
         this.machine = machine;
         retry = loop.CreateTimer(static s => ((WatchServer)s!).Retry(), this);
@@ -53,11 +61,11 @@ internal sealed class WatchServer
             throw new WireFormatException("the id of a watch is 0 or already in use");
         if (refusing)
             watches.End(frame.Watch, WatchEndReason.NoQuorum, "This voter has no quorum.");
-        else if (watches.Count >= options.MaxWatchesPerConnection)
+        else if (watches.Count >= maxPerConnection)
             watches.End(
                 frame.Watch,
                 WatchEndReason.Overloaded,
-                $"A connection may have at most {options.MaxWatchesPerConnection} watches."
+                $"A connection may have at most {maxPerConnection} watches."
             );
         else if (TryRead(frame.Target, out WatchRequest? request, out string refusal))
             watches.Open(frame.Watch, request!);
@@ -113,7 +121,7 @@ internal sealed class WatchServer
     {
         try
         {
-            request = StoreCodec.ReadWatchRequest(target, options.Limits);
+            request = StoreCodec.ReadWatchRequest(target, limits);
             refusal = "";
             return true;
         }
