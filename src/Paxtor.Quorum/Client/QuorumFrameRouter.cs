@@ -48,7 +48,7 @@ internal sealed class QuorumFrameRouter(QuorumVoter? voter, QuorumStore store) :
         {
             FrameKind.Raft or FrameKind.SnapshotChunk or FrameKind.Formation => true,
             FrameKind.Request or FrameKind.WatchOpen or FrameKind.WatchClose => true,
-            FrameKind.Response => (ResponseFrame.Read(frame[1..]).Id & QuorumVoter.VoterRequestBit) != 0,
+            FrameKind.Response => (ResponseFrame.Read(frame[1..]).Id & RequestFrame.VoterRequestBit) != 0,
             _ => false,
         };
 }

@@ -29,12 +29,6 @@ namespace Paxtor.Quorum.Voter;
 /// </remarks>
 internal sealed class QuorumVoter : INetworkHandler
 {
-    /// <summary>
-    /// Set in the ids of requests that a voter forwards. So their answers differ from those to a client in the same
-    /// node.
-    /// </summary>
-    public const ulong VoterRequestBit = 1UL << 63;
-
     private readonly QuorumVoterOptions options;
     private readonly EventLoop loop;
     private readonly INetwork network;

@@ -34,6 +34,12 @@ internal static class FrameHead
 
 internal readonly ref partial struct RequestFrame
 {
+    /// <summary>
+    /// Set in the ids of requests that a voter forwards. So their answers differ from those to a client in the same
+    /// node.
+    /// </summary>
+    public const ulong VoterRequestBit = 1UL << 63;
+
     /// <summary>Writes the frame without the bytes of the payload. They must follow as the body.</summary>
     public void WriteHead(ProtoWriter writer, int payloadLength)
     {

@@ -30,7 +30,7 @@ internal struct Forwarded
 
 /// <summary>
 /// Keeps the requests that were forwarded to the leader, and finds the request of an answer. The id of a request is its
-/// slot and the use of the slot, with <see cref="QuorumVoter.VoterRequestBit"/>. So a late answer to an earlier use
+/// slot and the use of the slot, with <see cref="RequestFrame.VoterRequestBit"/>. So a late answer to an earlier use
 /// finds nothing. Uses are counted from the timestamp of the voter's start, because answers to requests from before a
 /// restart may still arrive. If ids were repeated, a transaction could get the result of another one.
 /// </summary>
@@ -39,7 +39,7 @@ internal struct Forwarded
 internal sealed class ForwardedRequests(int limit, long now)
 {
     private const int SlotBits = 20;
-    private const ulong GenerationMask = (QuorumVoter.VoterRequestBit - 1) >> SlotBits;
+    private const ulong GenerationMask = (RequestFrame.VoterRequestBit - 1) >> SlotBits;
     private const int MaxKeptBuffer = 4096;
 
     private readonly Stack<int> free = new();
@@ -74,14 +74,14 @@ internal sealed class ForwardedRequests(int limit, long now)
         slot.Operation = operation;
         slot.To = to;
         slot.Generation = ((slot.Generation == 0 ? (ulong)now : slot.Generation) + 1) & GenerationMask;
-        return QuorumVoter.VoterRequestBit | (slot.Generation << SlotBits) | (uint)index;
+        return RequestFrame.VoterRequestBit | (slot.Generation << SlotBits) | (uint)index;
     }
 
     /// <summary>Removes the request of an answer. Returns false if it is not waiting.</summary>
     public bool TryTake(PeerConnection from, ulong id, out Forwarded forwarded)
     {
         int index = (int)(id & ((1 << SlotBits) - 1));
-        ulong generation = (id & ~QuorumVoter.VoterRequestBit) >> SlotBits;
+        ulong generation = (id & ~RequestFrame.VoterRequestBit) >> SlotBits;
         if (index >= used || !ReferenceEquals(slots[index].To, from) || slots[index].Generation != generation)
         {
             forwarded = default;
