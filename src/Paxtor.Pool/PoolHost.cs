@@ -56,5 +56,5 @@ public sealed record PoolHost(string Name, int? Slots = null)
     internal RemoteShell? Shell { get; init; }
 
     /// <summary>Whether its workers start without a remote shell.</summary>
-    internal bool IsHere => Shell is null && WorkerLocation.IsThisMachine(Name);
+    internal bool IsHere => Shell is null && ThisMachine.HasName(Name);
 }

@@ -1,3 +1,5 @@
+using Paxtor.Pool.Workers;
+
 namespace Paxtor;
 
 /// <summary>Options for a <see cref="WorkerPool"/>. They are read once, when the pool starts.</summary>
@@ -91,8 +93,7 @@ public sealed class PoolOptions
     /// If the program is <c>ssh</c>, <c>-o ControlMaster=no</c> follows them, so that no connection of the pool depends
     /// on another. An option that is set here takes precedence.
     /// </remarks>
-    public IReadOnlyList<string> RemoteShellArguments { get; set; } =
-    ["-T", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "-o", "ServerAliveInterval=15"];
+    public IReadOnlyList<string> RemoteShellArguments { get; set; } = Pool.Workers.RemoteShell.DefaultSshArguments;
 
     /// <summary>
     /// The path of <c>dotnet</c> on the hosts. The default is null, which searches each host's <c>PATH</c> and the

@@ -1,4 +1,3 @@
-using Paxtor.Pool.Load;
 using Paxtor.Pools;
 
 namespace Paxtor.Pool;

@@ -3,9 +3,7 @@ using System.Reflection.PortableExecutable;
 using System.Runtime.InteropServices;
 using System.Runtime.Loader;
 using System.Security.Cryptography;
-using Paxtor.Pool.Members;
 using Paxtor.Pool.Workers;
-using Paxtor.Transport;
 
 namespace Paxtor.Pool.Code;
 
@@ -26,34 +24,6 @@ internal sealed class ApplicationFiles(CodeManifest manifest, IReadOnlyList<(Cod
 
     /// <exception cref="PoolException">This process has no files to send.</exception>
     public static ApplicationFiles OfThisProcess() => Current.Value;
-
-    /// <summary>Fetches files of the program that started a pool from its master.</summary>
-    /// <param name="node">A member of the pool.</param>
-    /// <param name="cache">Keeps the files.</param>
-    /// <param name="choose">Returns the files to fetch.</param>
-    public static async Task<ApplicationFiles> FetchAsync(
-        PoolNode node,
-        CodeCache cache,
-        Func<CodeManifest, IReadOnlyList<CodeFile>> choose
-    )
-    {
-        IMasterCode source = SourceOf(node);
-        CodeManifest all = await source.GetManifestAsync().ConfigureAwait(false);
-        string host = NodeName.HostOf(node.Name);
-        // On the master's own host, compression would only take time.
-        Task<IReadOnlyList<(CodeFile, string)>> bringing =
-            all.CanPack && host != NodeName.HostOf(node.Master)
-                ? cache.BringTogetherAsync(all.Hash, choose(all), ReadPacked, default)
-                : cache.BringAsync(all.Hash, choose(all), source.ReadAsync, default);
-        return new(all, await bringing.ConfigureAwait(false));
-
-        IAsyncEnumerable<ReadOnlyMemory<byte>> ReadPacked(string[] hashes, CancellationToken token) =>
-            PackedCode.UnpackAsync(source.PackAsync(host, hashes, token), token);
-    }
-
-    /// <summary>Returns the master's side. For a stream, the timeout limits the time between two items.</summary>
-    public static IMasterCode SourceOf(PoolNode node) =>
-        node.GetNamed<IMasterCode>(IMasterCode.Name, node.Master, TimeSpan.FromMinutes(2));
 
     /// <exception cref="PoolException">There is no such file.</exception>
     public string PathOf(string hash) => Find(hash).Path;

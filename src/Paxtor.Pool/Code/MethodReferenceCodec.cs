@@ -22,16 +22,6 @@ internal static class MethodReferenceCodec
         "Paxtor.Worker",
     ];
 
-    // The keys that sign the assemblies of Microsoft.NETCore.App.
-    private static readonly HashSet<string> RuntimeTokens =
-    [
-        "7cec85d7bea7798e",
-        "b03f5f7f11d50a3a",
-        "b77a5c561934e089",
-        "cc7b13ffcd2ddd51",
-        "31bf3856ad364e35",
-    ];
-
     public static void WriteMethod(ProtoWriter writer, MethodInfo method, Type? receiverType, ReceiverKind receiver)
     {
         WriteType(writer, MethodReferenceProto.DeclaringField, method.DeclaringType!);
@@ -77,11 +67,7 @@ internal static class MethodReferenceCodec
     /// differ from host to host, or to Paxtor.
     /// </summary>
     public static bool IsCommon(AssemblyName assembly) =>
-        PaxtorAssemblies.Contains(assembly.Name ?? "") || IsOfRuntime(assembly);
-
-    /// <summary>Whether an assembly is signed with a key of the .NET runtime.</summary>
-    public static bool IsOfRuntime(AssemblyName assembly) =>
-        assembly.GetPublicKeyToken() is { Length: 8 } token && RuntimeTokens.Contains(Convert.ToHexStringLower(token));
+        PaxtorAssemblies.Contains(assembly.Name ?? "") || RuntimeFiles.IsOfRuntime(assembly);
 
     // Made from the open method, so that it is the same on both sides for all type arguments.
     private static string SignatureOf(MethodInfo method)

@@ -20,6 +20,16 @@ internal sealed class RuntimeFiles(string runtime, string application, IEnumerab
     /// <summary>The name, in these files, of the library with the runtime's files. A platform follows.</summary>
     private const string Pack = "runtimepack.Microsoft.NETCore.App.Runtime.";
 
+    /// <summary>The keys that sign the assemblies of Microsoft.NETCore.App.</summary>
+    private static readonly HashSet<string> RuntimeTokens =
+    [
+        "7cec85d7bea7798e",
+        "b03f5f7f11d50a3a",
+        "b77a5c561934e089",
+        "cc7b13ffcd2ddd51",
+        "31bf3856ad364e35",
+    ];
+
     private readonly HashSet<string>? listed = Same(runtime, application) ? Read(lists) : null;
 
     /// <summary>The files of this process.</summary>
@@ -43,8 +53,7 @@ internal sealed class RuntimeFiles(string runtime, string application, IEnumerab
             return false;
         if (!AreBesideTheApplication)
             return true;
-        return listed?.Contains(Path.GetFileName(path))
-            ?? MethodReferenceCodec.IsOfRuntime(AssemblyName.GetAssemblyName(path));
+        return listed?.Contains(Path.GetFileName(path)) ?? IsOfRuntime(AssemblyName.GetAssemblyName(path));
     }
 
     /// <summary>
@@ -56,6 +65,10 @@ internal sealed class RuntimeFiles(string runtime, string application, IEnumerab
         string name = Path.GetFileName(path);
         return listed?.Contains(name) ?? File.Exists(Path.Combine(runtime, name));
     }
+
+    /// <summary>Whether an assembly is signed with a key of the .NET runtime.</summary>
+    public static bool IsOfRuntime(AssemblyName assembly) =>
+        assembly.GetPublicKeyToken() is { Length: 8 } token && RuntimeTokens.Contains(Convert.ToHexStringLower(token));
 
     private static bool Same(string one, string other) =>
         string.Equals(

@@ -73,7 +73,7 @@ internal sealed class ShippedCode(PoolNode node, CodeCache cache, LocalCode loca
         {
             try
             {
-                _ = FilesForThisHost(await ApplicationFiles.SourceOf(node).GetManifestAsync().ConfigureAwait(false));
+                _ = FilesForThisHost(await CodeFetcher.SourceOf(node).GetManifestAsync().ConfigureAwait(false));
                 return;
             }
             catch (Exception e) when (e is NodeUnreachableException or ProcessNotFoundException)
@@ -90,7 +90,7 @@ internal sealed class ShippedCode(PoolNode node, CodeCache cache, LocalCode loca
         {
             try
             {
-                ApplicationFiles fetched = await ApplicationFiles
+                ApplicationFiles fetched = await CodeFetcher
                     .FetchAsync(node, cache, FilesForThisHost)
                     .ConfigureAwait(false);
                 entry = fetched.Manifest.Entry;

@@ -12,7 +12,7 @@ namespace Paxtor;
 public sealed class JobLostException(string node, Pid? pid, string job, string why)
     : PoolException(
         $"{node} was lost while it may have been running the job {job} ({why}), so the job's progress is unknown. Set "
-            + $"{nameof(JobOptions)}.{nameof(JobOptions.RunAgainWhenLost)} to retry such jobs."
+            + "JobOptions.RunAgainWhenLost to retry such jobs."
     )
 {
     /// <summary>The job's number on the node that asked for it.</summary>

@@ -100,7 +100,7 @@ internal sealed class JobMethod
                 serializer,
                 ReceiverType!,
                 $"{Name} is called on an object of {WireTypeNames.Of(ReceiverType!)}, which would have to be sent to the worker, but ",
-                $" Make the method static, or let the worker's services provide the object: {nameof(JobContext)}.{nameof(JobContext.Service)}<{ReceiverType!.Name}>()."
+                $" Make the method static, or let the worker's services provide the object: JobContext.Service<{ReceiverType!.Name}>()."
             );
         }
 

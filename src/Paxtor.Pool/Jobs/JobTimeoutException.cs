@@ -8,10 +8,7 @@ namespace Paxtor;
 /// <param name="job">The name of the job's method.</param>
 /// <param name="done">What was done to stop the job, as a sentence.</param>
 public sealed class JobTimeoutException(TimeSpan timeout, Pid pid, string job, string done)
-    : PoolException(
-        $"The job {job} did not complete within {timeout.TotalSeconds} s "
-            + $"({nameof(JobOptions)}.{nameof(JobOptions.Timeout)}). {done}"
-    )
+    : PoolException($"The job {job} did not complete within {timeout.TotalSeconds} s (JobOptions.Timeout). {done}")
 {
     /// <summary>The timeout that was exceeded.</summary>
     public TimeSpan Timeout { get; } = timeout;

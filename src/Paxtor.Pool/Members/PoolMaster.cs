@@ -320,7 +320,7 @@ internal sealed partial class PoolMaster
         await Node.OpenAsync(cancellationToken).ConfigureAwait(false);
         foreach ((string worker, PoolHost host) in record.Workers)
         {
-            WorkerLocation location = new(host, worker, WorkerLocation.IsThisMachine(host.Name));
+            WorkerLocation location = new(host, worker, ThisMachine.HasName(host.Name));
             RestartWhenLost(location, record.Members.FirstOrDefault(m => m.Node == worker)?.Incarnation ?? Missing);
             // Also watch workers that the previous master removed, whose exit is not yet confirmed.
             foreach (PoolMemberInfo member in record.Members.Concat(Node.Ends.Awaited).Where(m => m.Node == worker))

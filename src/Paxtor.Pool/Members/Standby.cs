@@ -43,7 +43,7 @@ internal sealed partial class Standby : IDisposable
         {
             try
             {
-                node.Application = await ApplicationFiles
+                node.Application = await CodeFetcher
                     .FetchAsync(node, cache, static all => all.Files)
                     .ConfigureAwait(false);
                 return;

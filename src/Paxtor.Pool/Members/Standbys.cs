@@ -111,7 +111,7 @@ internal sealed class Standbys(
             .. hosts()
                 .DefaultIfEmpty(new PoolHost(here))
                 .DistinctBy(static h => h.Name, StringComparer.OrdinalIgnoreCase)
-                .OrderBy(static h => WorkerLocation.IsThisMachine(h.Name)),
+                .OrderBy(static h => ThisMachine.HasName(h.Name)),
         ];
         return WorkerLocation
             .Of(

@@ -14,9 +14,6 @@ namespace Paxtor.Pool.Workers;
 /// </remarks>
 internal sealed class DirectWorker : IDisposable
 {
-    /// <summary>The environment variable that names the output file. .NET can only redirect to pipes.</summary>
-    public const string OutputVariable = "PAXTOR_WORKER_OUTPUT";
-
     private const int TailBytes = 64 * 1024;
 
     private readonly WorkerLocation location;
@@ -45,7 +42,7 @@ internal sealed class DirectWorker : IDisposable
         foreach ((string name, string value) in options.Environment)
             info.Environment[name] = value;
         info.Environment[WorkerProcessTree.Variable] = id;
-        info.Environment[OutputVariable] = output.Path;
+        info.Environment[WorkerStreams.OutputVariable] = output.Path;
         info.WorkingDirectory = options.WorkingDirectory;
         Process process = Process.Start(info)!;
         try

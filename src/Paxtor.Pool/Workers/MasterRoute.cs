@@ -11,12 +11,6 @@ namespace Paxtor.Pool.Workers;
 /// </summary>
 internal static class MasterRoute
 {
-    public const string Remedy =
-        "Set --master-host or PoolOptions.Host to an address of the master that this host can reach, and allow TCP "
-        + "connections to all its ports.";
-
-    public const string TunnelRemedy = "Or let its sshd forward remote ports (AllowTcpForwarding yes).";
-
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>
@@ -41,8 +35,8 @@ internal static class MasterRoute
         if (Guess(settings, sshConnection) is not { } guess || !Answers(new IPEndPoint(guess, port), timeout, failures))
             throw new PoolException(
                 $"The worker cannot connect to the master at {host}, port {port} "
-                    + $"({string.Join("; ", failures.Distinct())}). {Remedy}"
-                    + (settings.Tunnel is null ? "" : $" {TunnelRemedy}")
+                    + $"({string.Join("; ", failures.Distinct())}). {NoRoute.Remedy}"
+                    + (settings.Tunnel is null ? "" : $" {NoRoute.TunnelRemedy}")
             );
         HostAddresses.Pin(host, guess);
     }

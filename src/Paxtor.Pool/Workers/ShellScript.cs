@@ -34,6 +34,9 @@ internal static class ShellScript
     public const string CacheRemedy =
         "Free space there, or set XDG_CACHE_HOME to a writable directory, on the host or in PoolOptions.Environment.";
 
+    /// <summary>The directory of the user's caches, in a script after <see cref="FindHome"/>.</summary>
+    public const string CacheInScript = "${XDG_CACHE_HOME:-$h/.cache}";
+
     /// <summary>Enough for an exception's message, which stands before its stack.</summary>
     private const int LastLines = 100;
 
@@ -53,16 +56,8 @@ internal static class ShellScript
     public static string Quote(string word) => $"'{word.Replace("'", "'\\''", StringComparison.Ordinal)}'";
 
     /// <summary>
-    /// Returns the command by which the login shell of another host runs a script. It first ends the line that a login
-    /// script may have begun. Backslashes and exclamation marks stand outside of the quotes, within which fish and csh
-    /// would interpret them.
-    /// </summary>
-    public static string ForLoginShell(string script) =>
-        $"sh -c 'echo; {string.Concat(script.Select(static c => c is '\'' or '\\' or '!' ? $"'\\{c}'" : $"{c}"))}'";
-
-    /// <summary>
     /// Returns the path of a worker's output file, as the shell on its host writes it, after
-    /// <see cref="UserHome.Script"/>.
+    /// <see cref="FindHome"/>.
     /// </summary>
     public static string OutputFile(string host) => $"$h/.paxtor.worker.out.{host}";
 
@@ -160,6 +155,18 @@ internal static class ShellScript
         // Without a reader, this fails.
         + $"i=$((i+1)); [ $((i%20)) -ne 0 ] || echo {Mark} {Runs} 0 || exit; sleep 0.5; done; echo {Mark} {Ended} ${{l#* }}";
 
+    /// <summary>
+    /// Finds the home directory in the language of <c>sh</c>. Sets <c>h</c> to it, and ends with an error if there is
+    /// none.
+    /// </summary>
+    /// <param name="known">
+    /// The home directory, if the shell runs on this machine. Null for another machine, where the shell finds it.
+    /// </param>
+    public static string FindHome(string? known) =>
+        known is not null
+            ? $"h={Quote(known)}; "
+            : $"h=$HOME; if [ -z \"$h\" ]; then eval \"h=~$(id -un)\"; case $h in /*) ;; *) echo {Mark} {Error} the user there has no home directory: set HOME; exit 78;; esac; fi; ";
+
     /// <summary>Sets <c>h</c> to the home directory, and <c>k</c> to the pool's directory in the cache.</summary>
     /// <param name="options">The settings of the pool, which may choose the cache of other hosts.</param>
     /// <param name="isHere">Whether the shell runs on this machine, where the master fills its own cache.</param>
@@ -168,8 +175,8 @@ internal static class ShellScript
         string cache =
             !isHere && options.Environment.GetValueOrDefault("XDG_CACHE_HOME") is ['/', ..] chosen
                 ? Quote(chosen)
-                : $"\"{UserHome.CacheInScript}\"";
-        return $"{UserHome.Script(isHere ? UserHome.Directory() : null)}k={cache}/paxtor; ";
+                : $"\"{CacheInScript}\"";
+        return $"{FindHome(isHere ? UserHome.Directory() : null)}k={cache}/paxtor; ";
     }
 
     private static string FindPlatform() =>

@@ -6,8 +6,11 @@ namespace Paxtor.Pool.Workers;
 /// <summary>The standard streams of a worker's process, on any system.</summary>
 internal static class WorkerStreams
 {
-    /// <summary>The output file of a <see cref="DirectWorker"/>. Null if a shell has opened it.</summary>
-    public static string? OutputFile { get; } = Environment.GetEnvironmentVariable(DirectWorker.OutputVariable);
+    /// <summary>The environment variable that names the output file. .NET can only redirect to pipes.</summary>
+    public const string OutputVariable = "PAXTOR_WORKER_OUTPUT";
+
+    /// <summary>The output file of a worker that has no shell. Null if a shell has opened it.</summary>
+    public static string? OutputFile { get; } = Environment.GetEnvironmentVariable(OutputVariable);
 
     /// <summary>Sends standard output and error to the output file.</summary>
     /// <returns>A descriptor of the former standard output, which the master reads.</returns>

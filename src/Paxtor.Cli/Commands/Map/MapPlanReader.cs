@@ -3,7 +3,7 @@ using System.Runtime.Versioning;
 using Paxtor.Cli.Pools;
 using Paxtor.Cli.Printing;
 using Paxtor.Cli.Running;
-using Paxtor.Pool.Workers;
+using Paxtor.Pool.Hosts;
 
 namespace Paxtor.Cli.Commands;
 
@@ -184,7 +184,7 @@ internal sealed class MapPlanReader(MapFlags flags, ParseResult parsed)
     /// </summary>
     private static PoolHost WithJobs(PoolHost host, string jobs)
     {
-        int? processors = host.Slots ?? (WorkerLocation.IsThisMachine(host.Name) ? Environment.ProcessorCount : null);
+        int? processors = host.Slots ?? (ThisMachine.HasName(host.Name) ? Environment.ProcessorCount : null);
         return MapValues.Slots(jobs, processors) is { } slots
             ? host with
             {

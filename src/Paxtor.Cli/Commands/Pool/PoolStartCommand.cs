@@ -5,7 +5,6 @@ using Paxtor.Cli.Parsing;
 using Paxtor.Cli.Pools;
 using Paxtor.Cli.Printing;
 using Paxtor.Cli.Running;
-using Paxtor.Pool.Workers;
 
 namespace Paxtor.Cli.Commands;
 

@@ -1,8 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Paxtor.Pool.Code;
-using Paxtor.Pool.Members;
 using Paxtor.Pool.Output;
-using Paxtor.Pool.Values;
 using Paxtor.Processes;
 
 namespace Paxtor.Pool.Jobs;

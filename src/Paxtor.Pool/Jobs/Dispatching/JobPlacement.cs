@@ -1,4 +1,3 @@
-using Paxtor.Pool.Code;
 using Paxtor.Pool.Load;
 
 namespace Paxtor.Pool.Jobs;

@@ -5,6 +5,10 @@ namespace Paxtor.Pool.Workers;
 /// <param name="Arguments">Its arguments before the host and the command.</param>
 internal sealed record RemoteShell(string Program, IReadOnlyList<string> Arguments)
 {
+    /// <summary>The default of <see cref="PoolOptions.RemoteShellArguments"/>.</summary>
+    public static IReadOnlyList<string> DefaultSshArguments =>
+        ["-T", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "-o", "ServerAliveInterval=15"];
+
     /// <summary>What messages call it.</summary>
     public string Name { get; init; } = Program;
 
@@ -22,8 +26,16 @@ internal sealed record RemoteShell(string Program, IReadOnlyList<string> Argumen
         // With "ControlMaster auto" in the user's configuration, the first ssh would carry all others, and its end
         // would be theirs. It still uses a shared connection that the user has opened. Wrappers may not take -o.
         string[] unshared = IsOpenSsh(Name) ? ["-o", "ControlMaster=no"] : [];
-        return [.. Arguments, .. forwards, .. unshared, host, ShellScript.ForLoginShell(script)];
+        return [.. Arguments, .. forwards, .. unshared, host, ForLoginShell(script)];
     }
+
+    /// <summary>
+    /// Returns the command by which the login shell of another host runs a script. It first ends the line that a login
+    /// script may have begun. Backslashes and exclamation marks stand outside of the quotes, within which fish and csh
+    /// would interpret them.
+    /// </summary>
+    public static string ForLoginShell(string script) =>
+        $"sh -c 'echo; {string.Concat(script.Select(static c => c is '\'' or '\\' or '!' ? $"'\\{c}'" : $"{c}"))}'";
 
     /// <summary>Whether a program is ssh itself.</summary>
     public static bool IsOpenSsh(string program) => Path.GetFileName(program) is "ssh" or "ssh.exe";

@@ -20,7 +20,7 @@ internal static partial class SshCommand
         string[] words = isWindows
             ? [.. WindowsWord().Matches(line).Select(static w => w.Value.Replace("\"", "", StringComparison.Ordinal))]
             : line.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries);
-        IReadOnlyList<string> defaults = RemoteShell.IsOpenSsh(words[0]) ? new PoolOptions().RemoteShellArguments : [];
+        IReadOnlyList<string> defaults = RemoteShell.IsOpenSsh(words[0]) ? RemoteShell.DefaultSshArguments : [];
         return !isWindows && (line.AsSpan().ContainsAny(Special) || words[0].Contains('=', StringComparison.Ordinal))
             ? new RemoteShell("sh", ["-c", $"exec env {line.Trim()} \"$@\"", "sh", .. defaults]) { Name = words[0] }
             : new RemoteShell(words[0], [.. words[1..], .. defaults]);

@@ -76,8 +76,8 @@ internal sealed partial class SshTunnels(TimeSpan patience, TimeProvider time, I
             return tunnel.Ports;
         throw new RemoteShellException(
             $"The worker cannot connect to the master at {master.Host}, and {shell.Name} -R exited with code "
-                + $"{ssh.ExitCode} ({string.Join(' ', ssh.LastLines)}). {MasterRoute.Remedy} "
-                + MasterRoute.TunnelRemedy,
+                + $"{ssh.ExitCode} ({string.Join(' ', ssh.LastLines)}). {NoRoute.Remedy} "
+                + NoRoute.TunnelRemedy,
             RemoteShellException.Of(shell, host, ssh.ExitCode, ssh.LastLines, hasAnswered: true).RetryFor
         );
     }

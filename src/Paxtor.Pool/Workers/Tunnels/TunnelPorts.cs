@@ -35,6 +35,12 @@ internal sealed record TunnelPorts(int Node, int Lifeline)
 /// <param name="Reason">What it has tried, and the remedy.</param>
 internal sealed record NoRoute(TunnelPorts Free, string Reason)
 {
+    public const string Remedy =
+        "Set --master-host or PoolOptions.Host to an address of the master that this host can reach, and allow TCP "
+        + "connections to all its ports.";
+
+    public const string TunnelRemedy = "Or let its sshd forward remote ports (AllowTcpForwarding yes).";
+
     private const string Word = "NO-ROUTE";
 
     /// <summary>Returns null for any other verdict.</summary>

@@ -140,7 +140,7 @@ public sealed class CodeTransferTests : IDisposable
         Assert.Equal(packs ? null : typeof(JobCodeException), error?.GetType());
 
         Task<ApplicationFiles> FetchAsync(string cache) =>
-            ApplicationFiles
+            CodeFetcher
                 .FetchAsync(member, new CodeCache(folder[cache], time), static all => all.Files)
                 .WaitAsync(Wait.Limit);
     }

@@ -1,6 +1,5 @@
 using System.Reflection;
 using Paxtor.Pool.Code;
-using Paxtor.Pool.Jobs;
 using Paxtor.Pool.Tests.Jobs;
 using Paxtor.Pool.Tests.Kit;
 

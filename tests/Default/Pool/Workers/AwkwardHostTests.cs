@@ -117,7 +117,7 @@ public sealed class AwkwardHostTests : IDisposable
     [Fact]
     public async Task LoginShell_GetsNothingInQuotesThatFishOrCshInterpret()
     {
-        string command = ShellScript.ForLoginShell(@"printf %s 'a!b\\'");
+        string command = RemoteShell.ForLoginShell(@"printf %s 'a!b\\'");
         Assert.Equal(@"sh -c 'echo; printf %s '\''a'\!'b'\\''\\''\'''", command);
         Assert.Equal((0, "\na!b\\\\", ""), await ChildProcess.RunAsync("sh", "-c", command));
     }

@@ -36,7 +36,7 @@ public sealed class UserHomeTests
     {
         await using ChildProcess shell = ChildProcess.Start(
             "/bin/sh",
-            ["-c", $"{UserHome.Script(known)}echo \"{UserHome.CacheInScript}\""],
+            ["-c", $"{ShellScript.FindHome(known)}echo \"{ShellScript.CacheInScript}\""],
             start =>
             {
                 start.Environment.Remove("HOME");
