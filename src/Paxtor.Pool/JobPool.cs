@@ -83,7 +83,7 @@ public class JobPool : Pooling.Jobs.JobPool, IPool
     )
     {
         WorkerResources own = resources with { Slots = load.Queue.Cores };
-        Jobs = new JobDispatcher(this, own, code ?? CodeSources.For(node), output);
+        Jobs = new JobDispatcher(this, node, load, own, code ?? CodeSources.For(node), output);
         try
         {
             await Jobs.StartProcessesAsync(cancellationToken).ConfigureAwait(false);

@@ -70,9 +70,9 @@ internal sealed partial class JobOutputs(PaxtorNode node, TextWriter? localOut, 
         }
     }
 
-    private TextWriter LocalOut => local ?? ConsoleRedirection.RealOut;
+    private TextWriter LocalOut => local ?? RealConsole.Out;
 
-    private TextWriter LocalError => local ?? ConsoleRedirection.RealError;
+    private TextWriter LocalError => local ?? RealConsole.Error;
 
     private OutputPipe MakePipe(string target)
     {
@@ -83,8 +83,8 @@ internal sealed partial class JobOutputs(PaxtorNode node, TextWriter? localOut, 
 
     // The console's writer would send what a job prints back to this class. So the original writer is used.
     private static TextWriter Plain(TextWriter writer) =>
-        ReferenceEquals(writer, Console.Out) ? ConsoleRedirection.RealOut
-        : ReferenceEquals(writer, Console.Error) ? ConsoleRedirection.RealError
+        ReferenceEquals(writer, Console.Out) ? RealConsole.Out
+        : ReferenceEquals(writer, Console.Error) ? RealConsole.Error
         : writer;
 
     [LoggerMessage(

@@ -103,7 +103,7 @@ internal sealed class ProgramOutput
         if (OfThisProcess is { } own)
             own.texts[1].Append(text);
         else
-            (isError ? ConsoleRedirection.RealError : ConsoleRedirection.RealOut).Write(text);
+            (isError ? RealConsole.Error : RealConsole.Out).Write(text);
     }
 
     /// <summary>Records that a job begins.</summary>

@@ -257,18 +257,24 @@ internal sealed class ShellProcess : IAsyncDisposable
         lock (gate)
         {
             // In the stack of a job, the lines below its method are always the same, and would displace others.
-            isBelowJob =
-                line.StartsWith(Frame, StringComparison.Ordinal)
-                && (
-                    isBelowJob
-                    || line.StartsWith(Frame + "System.Reflection.MethodInvoker", StringComparison.Ordinal)
-                    || line.StartsWith(Frame + "Paxtor.Pool.Jobs.", StringComparison.Ordinal)
-                );
+            isBelowJob = line.StartsWith(Frame, StringComparison.Ordinal) && (isBelowJob || CallsJob(line));
             if (isBelowJob)
                 return;
             if (lines.Count == MaxLines)
                 lines.Dequeue();
             lines.Enqueue(line);
         }
+    }
+
+    /// <summary>
+    /// Whether a stack frame is one of those that call a job's method. The console's writer is in their namespace, but
+    /// a job calls it, so its frames stand above the job's.
+    /// </summary>
+    private static bool CallsJob(string frame)
+    {
+        if (frame.StartsWith(Frame + "Paxtor.Pool.Jobs.JobWriter.", StringComparison.Ordinal))
+            return false;
+        return frame.StartsWith(Frame + "System.Reflection.MethodInvoker", StringComparison.Ordinal)
+            || frame.StartsWith(Frame + "Paxtor.Pool.Jobs.", StringComparison.Ordinal);
     }
 }

@@ -33,40 +33,46 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
     private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(2);
     private readonly ConcurrentDictionary<string, JobSender> senders = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, MemberJobs> byMember = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<long, MemberJobs> memberOf = new();
     private readonly ConcurrentDictionary<string, bool> attached = new(StringComparer.Ordinal);
     private readonly PoolNode localMember;
     private readonly LoadBalancer balancer;
     private readonly JobOutputs outputs;
+    private readonly AwaitedJobs awaited;
     private readonly ILogger log;
     private readonly CopiedArguments copied;
     private readonly ITimer giveBack;
 
-    /// <summary>The members whose lack of code was logged.</summary>
-    private readonly ConcurrentDictionary<string, bool> withoutCode = new(StringComparer.Ordinal);
-
     private long lastNumber;
-    private bool hasWarnedOfCulture;
 
-    /// <param name="pool">The pool, as this member sees it.</param>
+    /// <param name="pool">The pool that jobs on this member get from their context.</param>
+    /// <param name="localMember">This member.</param>
+    /// <param name="loads">Knows the loads of all members.</param>
     /// <param name="resources">What this member has for jobs.</param>
     /// <param name="code">Finds the code of jobs that run here.</param>
     /// <param name="output">
     /// Shows the output of jobs that this member's code starts. Null for the program's output.
     /// </param>
-    public JobDispatcher(JobPool pool, WorkerResources resources, CodeSource code, TextWriter? output)
+    public JobDispatcher(
+        IPool pool,
+        PoolNode localMember,
+        LoadService loads,
+        WorkerResources resources,
+        CodeSource code,
+        TextWriter? output
+    )
     {
-        localMember = pool.Member;
+        this.localMember = localMember;
         log = localMember.Loggers.CreateLogger("Paxtor.Pool");
         copied = new CopiedArguments(log);
-        balancer = pool.Loads.Balancer;
+        balancer = loads.Balancer;
+        awaited = new AwaitedJobs(balancer, log);
         Placer = new JobPlacer(localMember, balancer);
         Results = new JobResultCounts(localMember.Time);
         // Jobs of an earlier incarnation of this node may still run somewhere. They report their ends, and print, to
         // the numbers that they were given. So this incarnation uses other numbers.
         lastNumber = localMember.Incarnation << IncarnationShift;
         outputs = new JobOutputs(localMember.Node, output, lastNumber, log);
-        Runner = new JobRunner(pool, code, resources, outputs, log);
+        Runner = new JobRunner(pool, localMember, loads.Queue, awaited, code, resources, outputs, log);
         giveBack = localMember.Time.CreateTimer(_ => GiveBack(), null, GiveBackInterval, GiveBackInterval);
     }
 
@@ -75,18 +81,13 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
     /// <summary>The ends of the jobs that this member asked for.</summary>
     public JobResultCounts Results { get; }
 
-    /// <summary>
-    /// Whether jobs on other members need this one: they have its arguments, or it awaits their results.
-    /// </summary>
-    public bool IsAwaited => !memberOf.IsEmpty || Values.Count > 0;
-
     /// <summary>Finds members for jobs.</summary>
     public JobPlacer Placer { get; }
 
-    public JobOutputs Outputs => outputs;
+    /// <summary>The jobs whose results this member waits for.</summary>
+    public AwaitedJobs Awaited => awaited;
 
-    /// <summary>The large arguments of the jobs that this member asked for.</summary>
-    public SentValues Values { get; } = new();
+    public JobOutputs Outputs => outputs;
 
     public IPayloadSerializer Serializer => localMember.Node.ProcessRuntime.Serializer;
 
@@ -110,7 +111,7 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
     /// <summary>Starts the processes of this part.</summary>
     public async Task StartProcessesAsync(CancellationToken cancellationToken = default)
     {
-        localMember.Services.Add(this);
+        localMember.Services.Add(awaited);
         localMember.Services.Add(Runner);
         localMember.Services.Add(outputs);
         await localMember.StartNamedAsync<JobOutputsProcess>(IJobOutputs.Name, cancellationToken).ConfigureAwait(false);
@@ -251,7 +252,7 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
         }
         finally
         {
-            Forget(pending);
+            awaited.Forget(pending);
             request.Values?.Dispose();
         }
     }
@@ -297,33 +298,6 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
         }
     }
 
-    /// <summary>Records that a job begins, and that no other job runs beside it.</summary>
-    public void BeginsAlone(long number) => Find(number)?.HasBegunAlone = true;
-
-    /// <summary>Records the end of a job that this member asked for.</summary>
-    public void Ended(JobOutcome outcome)
-    {
-        if (
-            memberOf.TryRemove(outcome.Number, out MemberJobs? memberJobs) && memberJobs.Take(outcome.Number) is { } job
-        )
-        {
-            if (outcome.Load is { } load)
-                balancer.Report(memberJobs.Node, load);
-            if (outcome.LackedCulture && !Interlocked.Exchange(ref hasWarnedOfCulture, true))
-                LogLackedCulture(log, memberJobs.Node);
-            // Another member takes the job, so no exception may ever tell.
-            if (outcome.Kind == JobOutcomeKind.NoCode && withoutCode.TryAdd(memberJobs.Node, true))
-                LogNoCode(log, memberJobs.Node, outcome.Fault?.Message);
-            job.End(outcome);
-        }
-    }
-
-    /// <summary>Adds a piece of a large result. Returns false if the result is no longer awaited.</summary>
-    public bool AddPiece(long number, int length, int offset, ReadOnlySpan<byte> piece) =>
-        Find(number)?.AddPiece(length, offset, piece) == true;
-
-    private PendingJob? Find(long number) => memberOf.GetValueOrDefault(number)?.Find(number);
-
     private async Task StartForResultAsync(JobPlacement placement, JobRequest request, PendingJob pending)
     {
         try
@@ -336,14 +310,12 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
                 return;
             }
 
-            if (
-                memberOf.TryGetValue(pending.Number, out MemberJobs? memberJobs)
-                && !memberJobs.Started(pending, started.Pid)
-            )
+            MemberJobs? memberJobs = awaited.MemberOf(pending);
+            if (memberJobs is not null && !memberJobs.Started(pending, started.Pid))
             {
                 Watch(placement.Node, pending);
                 if (pending.Task.IsCompleted)
-                    Forget(pending);
+                    awaited.Forget(pending);
             }
 
             // Cancelled before it had started, so its result is not awaited.
@@ -353,7 +325,8 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
         catch (CallInterruptedException e)
         {
             // Otherwise the job has ended, or is no longer awaited.
-            if (memberOf.TryGetValue(pending.Number, out MemberJobs? memberJobs))
+            MemberJobs? memberJobs = awaited.MemberOf(pending);
+            if (memberJobs is not null)
             {
                 await SettleAsync(memberJobs).ConfigureAwait(false);
                 await FailAsync(memberJobs, [pending], e.Reason).ConfigureAwait(false);
@@ -400,16 +373,10 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
 
             if (memberJobs.TryAdd(pending))
             {
-                memberOf[pending.Number] = memberJobs;
+                awaited.Add(pending, memberJobs);
                 return;
             }
         }
-    }
-
-    private void Forget(PendingJob pending)
-    {
-        if (memberOf.TryRemove(pending.Number, out MemberJobs? memberJobs))
-            memberJobs.Take(pending.Number);
     }
 
     private async Task WatchAsync(MemberJobs memberJobs)
@@ -576,7 +543,7 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
             OutputNode = output.Node,
             OutputNumber = output.Number,
             Call = call.Bytes,
-            Values = Values.Keep(call.Values),
+            Values = awaited.Values.Keep(call.Values),
             IsOwn = true,
             Processors = options.Processors,
             MemoryBytes = options.MemoryBytes,
@@ -589,16 +556,4 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
             Culture = job.Culture,
         };
     }
-
-    [LoggerMessage(
-        EventId = 553,
-        Level = LogLevel.Warning,
-        Message = "{Node} lacks the caller's culture. Jobs there get its formats of numbers, short dates and times, "
-            + "but the invariant culture's calendar, names, casing, sorting and resources. Install ICU there and turn "
-            + "off InvariantGlobalization, or start jobs in CultureInfo.InvariantCulture."
-    )]
-    private static partial void LogLackedCulture(ILogger log, string node);
-
-    [LoggerMessage(EventId = 558, Level = LogLevel.Warning, Message = "{Node} could not load a job's code: {Reason}")]
-    private static partial void LogNoCode(ILogger log, string node, string? reason);
 }

@@ -88,11 +88,6 @@ internal sealed class JobPlacer(PoolNode localMember, LoadBalancer balancer)
         }
     }
 
-    /// <summary>
-    /// Whether this member places no more jobs on another one, which has replied to the start of every job from here.
-    /// </summary>
-    public bool LeavesAlone(string node) => balancer.IsLeftAlone(node);
-
     /// <summary>Whether a member is a worker, which is replaced if a job ends it.</summary>
     public bool IsWorker(string node) => localMember.Find(node) is { Role: PoolRole.Worker };
 

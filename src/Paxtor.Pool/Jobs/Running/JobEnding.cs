@@ -264,7 +264,7 @@ internal sealed class JobEnding(JobRequest request)
             IsGivenUp = true;
             return isTimedOut
                 ? TimedOut(running.Pid, done)
-                : new JobOutcome(Request, JobOutcomeKind.ExitRequested, running.Pid)
+                : new JobOutcome(Request.Number, JobOutcomeKind.ExitRequested, running.Pid)
                 {
                     Reason = running.ExitReason,
                     Remark = done,
@@ -274,7 +274,7 @@ internal sealed class JobEnding(JobRequest request)
     }
 
     private JobOutcome TimedOut(Pid pid, string done) =>
-        new(Request, JobOutcomeKind.TimedOut, pid)
+        new(Request.Number, JobOutcomeKind.TimedOut, pid)
         {
             Timeout = Request.Timeout ?? default,
             Fault = FaultInfo.Of(new JobTimeoutException(Request.Timeout ?? default, pid, Method, done)),

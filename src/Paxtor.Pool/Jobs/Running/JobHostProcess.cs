@@ -6,7 +6,7 @@ namespace Paxtor.Pool.Jobs;
 
 /// <inheritdoc cref="IJobHost"/>
 [Process("paxtor.pool.host")]
-internal sealed class JobHostProcess(JobRunner runner, JobDispatcher jobs, PoolNode node) : IJobHost
+internal sealed class JobHostProcess(JobRunner runner, AwaitedJobs awaited, LoadService loads, PoolNode node) : IJobHost
 {
     /// <summary>
     /// Jobs that this member has reported as missing. If their start comes late, it is refused. The set stays small,
@@ -47,12 +47,12 @@ internal sealed class JobHostProcess(JobRunner runner, JobDispatcher jobs, PoolN
     public ValueTask<bool> LeavesAloneAsync(string other, long incarnation) =>
         new(
             node.Members.Any(m => m.IsDraining && m.Incarnation == incarnation && m.Node == other)
-                && jobs.Placer.LeavesAlone(other)
+                && loads.Balancer.IsLeftAlone(other)
         );
 
     // No job comes any more, so nothing waits for this process.
     public async ValueTask<bool> IsDrainedAsync() =>
-        !jobs.IsAwaited && await runner.IsDrainedAsync().ConfigureAwait(false);
+        awaited.IsEmpty && await runner.IsDrainedAsync().ConfigureAwait(false);
 }
 
 /// <summary>The reply to a start: the job's process, or the reason of a refusal.</summary>

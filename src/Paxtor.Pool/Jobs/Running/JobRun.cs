@@ -58,7 +58,7 @@ internal sealed class JobRun(
     private JobOutcome Ended(JobOutcomeKind kind, ReadOnlyMemory<byte> result, Exception? error)
     {
         FaultInfo? fault = error is null ? null : runner.FaultOf(error);
-        return new JobOutcome(request, kind, process.Self)
+        return new JobOutcome(request.Number, kind, process.Self)
         {
             Result = result,
             Fault = fault,

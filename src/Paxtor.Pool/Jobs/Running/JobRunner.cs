@@ -19,6 +19,7 @@ internal sealed partial class JobRunner : IAsyncDisposable
     private readonly ConcurrentDictionary<string, ResultSender> results = new(StringComparer.Ordinal);
     private readonly MethodTable methods = new();
     private readonly PoolNode localMember;
+    private readonly AwaitedJobs ownJobs;
     private readonly CodeSource code;
     private readonly JobOutputs outputs;
     private readonly WorkerServices services;
@@ -27,14 +28,27 @@ internal sealed partial class JobRunner : IAsyncDisposable
     private readonly BatchPace pace;
     private bool hasWarnedOfPin;
 
-    /// <param name="pool">The pool, as this member sees it.</param>
+    /// <param name="pool">The pool that jobs get from their context.</param>
+    /// <param name="localMember">This member.</param>
+    /// <param name="queue">Records the member's load.</param>
+    /// <param name="ownJobs">Takes the outcomes of the jobs that this member itself asked for.</param>
     /// <param name="code">Finds the code of jobs.</param>
     /// <param name="resources">What the member has for jobs.</param>
     /// <param name="outputs">Receive what jobs print.</param>
     /// <param name="log">The logger.</param>
-    public JobRunner(JobPool pool, CodeSource code, WorkerResources resources, JobOutputs outputs, ILogger log)
+    public JobRunner(
+        IPool pool,
+        PoolNode localMember,
+        RunQueueStatistics queue,
+        AwaitedJobs ownJobs,
+        CodeSource code,
+        WorkerResources resources,
+        JobOutputs outputs,
+        ILogger log
+    )
     {
-        localMember = pool.Member;
+        this.localMember = localMember;
+        this.ownJobs = ownJobs;
         this.code = code;
         this.outputs = outputs;
         Pool = pool;
@@ -44,14 +58,14 @@ internal sealed partial class JobRunner : IAsyncDisposable
             (origin, hash) => ResultsOf(origin).Target.ReadValueAsync(hash, CancellationToken.None),
             ReceivedValues.DefaultBytesMax
         );
-        Queue = pool.Loads.Queue;
+        Queue = queue;
         endings = new JobEndings(localMember, GiveUpAsync, log);
         pace = new BatchPace(localMember.Time);
         Slots = new JobSlots(resources, Queue, Begin);
         Scheduler = new JobScheduler(resources.Slots) { Poll = Check };
     }
 
-    public JobPool Pool { get; }
+    public IPool Pool { get; }
 
     public JobScheduler Scheduler { get; }
 
@@ -144,7 +158,7 @@ internal sealed partial class JobRunner : IAsyncDisposable
             return false;
         if (awaited.TryRemove((request.Origin, request.Number), out _))
         {
-            JobOutcome outcome = new(request, JobOutcomeKind.GivenBack, process.Pid) { Load = Queue.Report() };
+            JobOutcome outcome = new(request.Number, JobOutcomeKind.GivenBack, process.Pid) { Load = Queue.Report() };
             _ = ReportAsync(request.Origin, outcome);
         }
 
@@ -322,8 +336,11 @@ internal sealed partial class JobRunner : IAsyncDisposable
 #pragma warning restore CA1031
         {
             return e is OperationCanceledException && IsExitRequested(process)
-                ? new JobOutcome(request, JobOutcomeKind.ExitRequested, process.Self) { Reason = ReasonOf(process) }
-                : new JobOutcome(request, JobOutcomeKind.NoCode, process.Self) { Fault = FaultInfo.Of(e) };
+                ? new JobOutcome(request.Number, JobOutcomeKind.ExitRequested, process.Self)
+                {
+                    Reason = ReasonOf(process),
+                }
+                : new JobOutcome(request.Number, JobOutcomeKind.NoCode, process.Self) { Fault = FaultInfo.Of(e) };
         }
 
         return await run.RunAsync().ConfigureAwait(false);
@@ -346,7 +363,7 @@ internal sealed partial class JobRunner : IAsyncDisposable
         if (request.Number == 0 || !awaited.TryRemove((request.Origin, request.Number), out _))
             return;
         JobOutcomeKind kind = reason.Fault is null ? JobOutcomeKind.ExitRequested : JobOutcomeKind.Threw;
-        JobOutcome outcome = new(request, kind, pid)
+        JobOutcome outcome = new(request.Number, kind, pid)
         {
             Fault = reason.Fault,
             Reason = reason,
@@ -444,7 +461,7 @@ internal sealed partial class JobRunner : IAsyncDisposable
     {
         if (string.Equals(origin, localMember.Node.Name, StringComparison.Ordinal))
         {
-            Pool.Jobs.Ended(outcome);
+            ownJobs.Ended(outcome);
             return;
         }
 

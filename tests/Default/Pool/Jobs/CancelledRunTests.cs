@@ -45,7 +45,7 @@ public sealed class CancelledRunTests
         {
             object? result = targetMethod!.Invoke(worker, args);
             if (targetMethod.Name == nameof(IJobHost.CancelAsync))
-                master.Ended(new JobOutcome { Number = (long)args![1]!, Kind = JobOutcomeKind.ExitRequested });
+                master.Awaited.Ended(new JobOutcome { Number = (long)args![1]!, Kind = JobOutcomeKind.ExitRequested });
             return result;
         }
     }

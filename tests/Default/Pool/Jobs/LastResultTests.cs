@@ -31,7 +31,7 @@ public sealed class LastResultTests
     public static int Seven() => 7;
 
     [Process("tests.slow-results")]
-    internal sealed class SlowResults(JobDispatcher jobs) : IJobResults
+    internal sealed class SlowResults(AwaitedJobs jobs) : IJobResults
     {
         public async ValueTask EndedAsync(JobOutcome outcome)
         {

@@ -4,7 +4,6 @@ using System.Linq.Expressions;
 using Paxtor.Pool.Jobs;
 using Paxtor.Pool.Tests.Jobs;
 using Paxtor.Pool.Tests.Kit;
-using Paxtor.Pool.Values;
 using Paxtor.Processes;
 
 namespace Paxtor.Pool.Tests.Values;
@@ -34,7 +33,7 @@ public sealed class LargeValueTests
         }
 
         Assert.Equal(200, count);
-        Assert.Equal(0, network.Dispatchers[0].Values.Count);
+        Assert.Equal(0, network.Dispatchers[0].Awaited.Values.Count);
         Assert.Equal([2, 2], network.Dispatchers.Skip(1).Select(static d => d.Runner.Values.Count));
     }
 
@@ -100,7 +99,7 @@ public sealed class LargeValueTests
             Assert.True(large.AsSpan().SequenceEqual(result));
         }
 
-        Assert.Equal(0, network.Dispatchers[0].Values.Count);
+        Assert.Equal(0, network.Dispatchers[0].Awaited.Values.Count);
     }
 
     [Fact]
@@ -110,10 +109,10 @@ public sealed class LargeValueTests
         byte[] large = new byte[20_000_000];
         Pid pid = await network.Pool.SpawnAsync(() => HoldAsync("large spawn", large));
         Assert.Equal("20000000", await Work.Gate("large spawn begun").Task.WaitAsync(Wait.Limit));
-        Assert.Equal(1, network.Dispatchers[0].Values.Count);
+        Assert.Equal(1, network.Dispatchers[0].Awaited.Values.Count);
         Work.Gate("large spawn").SetResult("");
         await network.Pool.Processes.WaitForExitAsync(pid).WaitAsync(Wait.Limit);
-        await Wait.UntilAsync(() => network.Dispatchers[0].Values.Count == 0);
+        await Wait.UntilAsync(() => network.Dispatchers[0].Awaited.Values.Count == 0);
         Assert.Equal(0, network.Dispatchers[1].Runner.Values.Count);
     }
 

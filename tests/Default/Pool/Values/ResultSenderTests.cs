@@ -1,5 +1,4 @@
 using Paxtor.Pool.Jobs;
-using Paxtor.Pool.Values;
 
 namespace Paxtor.Pool.Tests.Values;
 

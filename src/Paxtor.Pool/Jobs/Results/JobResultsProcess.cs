@@ -5,7 +5,7 @@ namespace Paxtor.Pool.Jobs;
 
 /// <inheritdoc cref="IJobResults"/>
 [Process("paxtor.pool.resultbox")]
-internal sealed class JobResultsProcess(JobDispatcher jobs) : IJobResults
+internal sealed class JobResultsProcess(AwaitedJobs jobs) : IJobResults
 {
     public ValueTask EndedAsync(JobOutcome outcome)
     {

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Reflection;
 using Paxtor.Foundation.Wire;
-using Paxtor.Pool.Code;
 using Paxtor.Pool.Values;
 using Paxtor.Processes;
 

@@ -1,6 +1,6 @@
-using Paxtor.Pool.Jobs;
+using Paxtor.Pool.Values;
 
-namespace Paxtor.Pool.Values;
+namespace Paxtor.Pool.Jobs;
 
 /// <summary>
 /// Reports the ends of jobs to the node that asked for them. Sends large results in pieces, so that other messages are

@@ -6,8 +6,8 @@ namespace Paxtor.Pool.Jobs;
 /// <summary>The end of a job, as its member reports it to the node that awaits the result.</summary>
 internal sealed class JobOutcome() : IBuiltInPayload<JobOutcome>
 {
-    public JobOutcome(JobRequest request, JobOutcomeKind kind, Pid pid)
-        : this() => (Number, Kind, Pid) = (request.Number, kind, pid);
+    public JobOutcome(long number, JobOutcomeKind kind, Pid pid)
+        : this() => (Number, Kind, Pid) = (number, kind, pid);
 
     /// <summary>The job's number on the node that asked for it.</summary>
     public long Number { get; init; }

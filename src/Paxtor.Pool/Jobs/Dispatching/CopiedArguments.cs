@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Wire;
-using Paxtor.Pool.Jobs;
+using Paxtor.Pool.Values;
 
-namespace Paxtor.Pool.Values;
+namespace Paxtor.Pool.Jobs;
 
 /// <summary>
 /// Warns, once for each parameter, if many jobs get the same large value of a mutable type. Each of them then decodes

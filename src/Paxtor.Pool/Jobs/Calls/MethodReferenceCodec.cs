@@ -1,9 +1,9 @@
 using System.Reflection;
 using Paxtor.Foundation.Wire;
-using Paxtor.Pool.Jobs;
+using Paxtor.Pool.Code;
 using Paxtor.Processes;
 
-namespace Paxtor.Pool.Code;
+namespace Paxtor.Pool.Jobs;
 
 /// <summary>Writes and reads the references to methods and types that members send each other.</summary>
 internal static class MethodReferenceCodec

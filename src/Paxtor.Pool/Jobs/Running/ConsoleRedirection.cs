@@ -1,7 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text;
+using Paxtor.Pool.Output;
 
-namespace Paxtor.Pool.Output;
+namespace Paxtor.Pool.Jobs;
 
 /// <summary>
 /// Replaces <see cref="Console.Out"/> and <see cref="Console.Error"/>. What a job prints there is sent to the member
@@ -11,27 +12,18 @@ namespace Paxtor.Pool.Output;
 internal static class ConsoleRedirection
 {
     private static readonly Lock Gate = new();
-    private static TextWriter? realOut;
-    private static TextWriter? realError;
-
-    /// <summary>The original <see cref="Console.Out"/>.</summary>
-    public static TextWriter RealOut => Volatile.Read(ref realOut) ?? Console.Out;
-
-    /// <summary>The original <see cref="Console.Error"/>.</summary>
-    public static TextWriter RealError => Volatile.Read(ref realError) ?? Console.Error;
 
     public static void Install()
     {
-        if (Volatile.Read(ref realError) is not null)
+        if (RealConsole.IsSaved)
             return;
         lock (Gate)
         {
-            if (realError is not null)
+            if (RealConsole.IsSaved)
                 return;
-            Volatile.Write(ref realOut, Console.Out);
-            Volatile.Write(ref realError, Console.Error);
-            Console.SetOut(new JobWriter(isError: false, realOut));
-            Console.SetError(new JobWriter(isError: true, realError));
+            RealConsole.Save();
+            Console.SetOut(new JobWriter(isError: false, RealConsole.Out));
+            Console.SetError(new JobWriter(isError: true, RealConsole.Error));
         }
     }
 }
