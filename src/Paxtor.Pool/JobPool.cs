@@ -119,12 +119,7 @@ public class JobPool : Pooling.Jobs.JobPool, IPool
     public async Task<AttachResult> AttachAsync(string other, CancellationToken cancellationToken = default)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(other);
-        if (node.Control is { } control)
-            return await control.AttachAsync(other, cancellationToken).ConfigureAwait(false);
-        AttachResult result = default;
-        await AskMasterAsync(async m => result = await m.AttachAsync(other, cancellationToken).ConfigureAwait(false))
-            .ConfigureAwait(false);
-        return result;
+        return await RequestAttachAsync(other, cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
@@ -133,50 +128,15 @@ public class JobPool : Pooling.Jobs.JobPool, IPool
         ArgumentException.ThrowIfNullOrWhiteSpace(other);
         cancellationToken.ThrowIfCancellationRequested();
         PoolMemberInfo? member = node.Find(other);
-        if (node.Control is { } control)
-            control.Drain(other);
-        else if (member is not null && node.Limits.MasterFailover)
-            await AskToDrainAsync(member, cancellationToken).ConfigureAwait(false);
-        else
-            await AskMasterAsync(m => m.DrainAsync(other, asked: 0).AsTask()).ConfigureAwait(false);
+        await RequestDrainAsync(other, member, cancellationToken).ConfigureAwait(false);
         // A job must not wait for the end of its own member, which waits for the end of the job.
         if (member is not null && other != Node)
             await node.WhenLeftAsync(member, cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
-    public async Task StopAsync(CancellationToken cancellationToken = default)
-    {
-        if (node.Control is { } control)
-        {
-            await control.StopAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
-            return;
-        }
-
-        while (true)
-        {
-            try
-            {
-                await AskMaster().StopAsync().ConfigureAwait(false);
-            }
-            catch (Exception e)
-                when (e is CallInterruptedException or NodeUnreachableException or ProcessNotFoundException)
-            {
-                // The master is stopping, or has stopped. That ends this member as well, unless there is a standby.
-            }
-
-            try
-            {
-                TimeSpan patience = node.Limits.MasterFailover ? AskAgain : Timeout.InfiniteTimeSpan;
-                await node.MasterLost.WaitAsync(patience, node.Time, cancellationToken).ConfigureAwait(false);
-                return;
-            }
-            catch (TimeoutException)
-            {
-                // There may be another master now, which does not know of the request.
-            }
-        }
-    }
+    public async Task StopAsync(CancellationToken cancellationToken = default) =>
+        await RequestStopAsync(cancellationToken).ConfigureAwait(false);
 
     /// <inheritdoc/>
     public new ValueTask<Pid> SpawnAsync(
@@ -298,7 +258,63 @@ public class JobPool : Pooling.Jobs.JobPool, IPool
         await load.DisposeAsync().ConfigureAwait(false);
     }
 
-    private IPoolMaster AskMaster() => node.GetNamed<IPoolMaster>(MasterProcess.LocalName, Master, LongTimeout);
+    // The requests to the master. WorkerPool, whose process is the master, makes them without a message.
+
+    private protected virtual async Task<AttachResult> RequestAttachAsync(
+        string other,
+        CancellationToken cancellationToken
+    )
+    {
+        AttachResult result = default;
+        await AskMasterAsync(async m => result = await m.AttachAsync(other, cancellationToken).ConfigureAwait(false))
+            .ConfigureAwait(false);
+        return result;
+    }
+
+    /// <summary>Returns when the drain has begun.</summary>
+    /// <param name="other">The name of the member to drain.</param>
+    /// <param name="member">That member. Null if this node does not know it.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    private protected virtual Task RequestDrainAsync(
+        string other,
+        PoolMemberInfo? member,
+        CancellationToken cancellationToken
+    )
+    {
+        if (member is not null && node.Limits.MasterFailover)
+            return AskToDrainAsync(member, cancellationToken);
+        return AskMasterAsync(m => m.DrainAsync(other, asked: 0).AsTask());
+    }
+
+    /// <summary>Returns when the pool has stopped.</summary>
+    private protected virtual async Task RequestStopAsync(CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                await AskMaster().StopAsync().ConfigureAwait(false);
+            }
+            catch (Exception e)
+                when (e is CallInterruptedException or NodeUnreachableException or ProcessNotFoundException)
+            {
+                // The master is stopping, or has stopped. That ends this member as well, unless there is a standby.
+            }
+
+            try
+            {
+                TimeSpan patience = node.Limits.MasterFailover ? AskAgain : Timeout.InfiniteTimeSpan;
+                await node.MasterLost.WaitAsync(patience, node.Time, cancellationToken).ConfigureAwait(false);
+                return;
+            }
+            catch (TimeoutException)
+            {
+                // There may be another master now, which does not know of the request.
+            }
+        }
+    }
+
+    private IPoolMaster AskMaster() => node.GetNamed<IPoolMaster>(IPoolMaster.Name, Master, LongTimeout);
 
     /// <exception cref="PoolException">The master refuses, or does not answer.</exception>
     private async Task AskMasterAsync(Func<IPoolMaster, Task> request)

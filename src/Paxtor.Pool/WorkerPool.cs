@@ -226,6 +226,24 @@ public sealed partial class WorkerPool : JobPool, IAsyncDisposable
     /// <summary>Stops the pool, like <see cref="JobPool.StopAsync"/>.</summary>
     public async ValueTask DisposeAsync() => await master.StopAsync().ConfigureAwait(false);
 
+    private protected override Task<AttachResult> RequestAttachAsync(
+        string other,
+        CancellationToken cancellationToken
+    ) => master.AttachAsync(other, cancellationToken);
+
+    private protected override Task RequestDrainAsync(
+        string other,
+        PoolMemberInfo? member,
+        CancellationToken cancellationToken
+    )
+    {
+        master.Drain(other);
+        return Task.CompletedTask;
+    }
+
+    private protected override Task RequestStopAsync(CancellationToken cancellationToken) =>
+        master.StopAsync().WaitAsync(cancellationToken);
+
     private PoolStartReport ReportSoFar()
     {
         PoolStartReport workers = starts.Report;

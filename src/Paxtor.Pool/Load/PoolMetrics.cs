@@ -28,7 +28,7 @@ internal static class PoolMetrics
         );
         Meter.Counter(
             "paxtor.pool.workers.lost",
-            static () => Measure(static (_, p) => p.Control?.LostCount ?? 0),
+            static () => Measure(static (_, p) => p.LostCount),
             "{node}",
             "Workers that were lost and restarted by this master."
         );

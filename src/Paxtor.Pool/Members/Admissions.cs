@@ -23,12 +23,15 @@ internal sealed class Admissions(PoolNode master, PoolOptions options, MasterLif
     /// <summary>The number of masters that the pool had before this one.</summary>
     public int Term { get; private set; }
 
+    /// <summary>Whether the pool stops, or has stopped.</summary>
+    public bool IsStopping => lifetime.Stopping.IsCancellationRequested;
+
     /// <summary>Expects the members of the previous master. Call it before any node can ask to join.</summary>
-    public void Inherit(MasterRecord record)
+    public void Inherit(int term, IEnumerable<PoolMemberInfo> members)
     {
-        Term = record.Term;
+        Term = term;
         lastIncarnation = (long)Term << TermShift;
-        returning.UnionWith(record.Members.Where(m => m.Node != master.Name));
+        returning.UnionWith(members.Where(m => m.Node != master.Name));
     }
 
     public PoolMemberInfo? Find(string node) => master.Roster.Now.FirstOrDefault(m => m.Node == node);

@@ -37,11 +37,6 @@ internal sealed partial class LostWorkers(
     /// </summary>
     private static readonly TimeSpan ReasonTimeout = TimeSpan.FromSeconds(1);
 
-    private long count;
-
-    /// <summary>The number of workers that were lost.</summary>
-    public long Count => Volatile.Read(ref count);
-
     /// <summary>
     /// Waits until a worker is lost, and starts it again, for as long as the pool runs. Returns earlier if another
     /// caller has started it, because that start keeps it then. Also returns when a worker that is drained has left.
@@ -60,7 +55,7 @@ internal sealed partial class LostWorkers(
                 await node.Table.WhenAsync(location.Node, incarnation, isMember: false, stopping).ConfigureAwait(false);
                 if (isDrained(location.Node, incarnation))
                     return;
-                Interlocked.Increment(ref count);
+                node.CountLoss();
                 if (node.Time.GetElapsedTime(began) > LongLife)
                     losses = 0;
                 WorkerEnd? end = await node.HowEndedAsync(location.Node, incarnation, ReasonTimeout)
@@ -119,70 +114,3 @@ internal sealed partial class LostWorkers(
 /// <param name="Incarnation">The incarnation of the worker that was started. 0 if another node has its name.</param>
 /// <param name="Failure">The reason why no node of that name is a member. Null if one is.</param>
 internal readonly record struct WorkerStart(long Incarnation, PoolStartFailure? Failure);
-
-/// <summary>
-/// Remembers which workers were lost a short time ago and have not come back. The master starts them again, so jobs can
-/// wait for them. Thread-safe.
-/// </summary>
-/// <param name="time">The clock.</param>
-/// <param name="limit">The time for which a lost worker is expected.</param>
-/// <param name="startedAt">
-/// Returns when a worker's start began, if it is under way and its host has answered. A start that began within the
-/// limit is awaited, since it has a limit of its own.
-/// </param>
-internal sealed class ExpectedWorkers(TimeProvider time, TimeSpan limit, Func<string, long?> startedAt)
-{
-    private readonly Dictionary<string, long> lostAt = new(StringComparer.Ordinal);
-
-    /// <summary>Whether a lost worker is expected to come back.</summary>
-    public bool Any
-    {
-        get
-        {
-            lock (lostAt)
-                return lostAt.Keys.Any(Contains);
-        }
-    }
-
-    /// <summary>The workers that were lost and are not back, however long ago.</summary>
-    public IReadOnlyList<string> Nodes
-    {
-        get
-        {
-            lock (lostAt)
-                return [.. lostAt.Keys];
-        }
-    }
-
-    /// <summary>Whether this worker is expected to come back.</summary>
-    public bool Contains(string node)
-    {
-        lock (lostAt)
-            return lostAt.TryGetValue(node, out long at)
-                && time.GetElapsedTime(at, startedAt(node) ?? time.GetTimestamp()) < limit;
-    }
-
-    /// <summary>Records that members have left.</summary>
-    public void Lost(IEnumerable<PoolMemberInfo> members)
-    {
-        foreach (PoolMemberInfo member in members.Where(static m => m is { Role: PoolRole.Worker, IsDraining: false }))
-            Expect(member.Node);
-    }
-
-    /// <summary>Records that another worker of this name will join.</summary>
-    public void Expect(string node)
-    {
-        lock (lostAt)
-            lostAt[node] = time.GetTimestamp();
-    }
-
-    /// <summary>Records that members have joined.</summary>
-    public void Joined(IEnumerable<PoolMemberInfo> members)
-    {
-        lock (lostAt)
-        {
-            foreach (PoolMemberInfo member in members)
-                lostAt.Remove(member.Node);
-        }
-    }
-}

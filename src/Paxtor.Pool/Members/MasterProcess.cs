@@ -8,9 +8,6 @@ namespace Paxtor.Pool.Members;
 [Process("paxtor.pool.master")]
 internal sealed class MasterProcess(PoolMaster master) : IPoolMaster
 {
-    /// <summary>The name of this process on the master.</summary>
-    public const string LocalName = "paxtor.pool.master";
-
     public async ValueTask<AttachResult> AttachAsync(string node, CancellationToken cancellationToken) =>
         await master.AttachAsync(node, cancellationToken).ConfigureAwait(false);
 
@@ -26,22 +23,4 @@ internal sealed class MasterProcess(PoolMaster master) : IPoolMaster
         _ = master.StopAsync();
         return ValueTask.CompletedTask;
     }
-}
-
-/// <summary>The requests that any member can send to the master.</summary>
-[ProcessContract("paxtor.pool.master.v1")]
-internal interface IPoolMaster
-{
-    /// <summary>See <see cref="IPool.AttachAsync"/>.</summary>
-    /// <param name="node">The node's name.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
-    ValueTask<AttachResult> AttachAsync(string node, CancellationToken cancellationToken);
-
-    /// <summary>Begins to drain a member. Returns at once.</summary>
-    /// <param name="node">The name of its node.</param>
-    /// <param name="asked">See <see cref="PoolMaster.Drain"/>.</param>
-    ValueTask DrainAsync(string node, long asked);
-
-    /// <summary>Begins to stop the pool. Returns at once.</summary>
-    ValueTask StopAsync();
 }

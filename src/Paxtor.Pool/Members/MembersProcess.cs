@@ -76,16 +76,16 @@ internal sealed class MembersProcess(PoolNode pool) : IPoolMembers
 
     private void Remove(PoolMemberInfo member)
     {
-        if (pool.Control is { } control)
-            control.RemoveMember(member.Node, member.Incarnation);
+        if (pool.Admissions is not null)
+            pool.Admissions.RemoveMember(member.Node, member.Incarnation);
         else
             pool.Roster.Remove(member);
     }
 
     private string? Admit(PoolMemberInfo member)
     {
-        if (pool.Control is { } control)
-            return control.Admit(member);
+        if (pool.Admissions is not null)
+            return pool.Admissions.Admit(member);
         return pool.Roster.Add(member) ? null : $"The pool {pool.PoolName} already has a member named {member.Node}.";
     }
 }

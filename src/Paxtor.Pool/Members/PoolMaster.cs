@@ -53,7 +53,7 @@ internal sealed partial class PoolMaster
         Node = node;
         node.Copies.Observer = options.Progress;
         lifetime = new MasterLifetime(options.Name);
-        starter = new WorkerStarter(options, log, node.Copies, node.Time);
+        starter = new WorkerStarter(options, log, node.Copies, node.Time, node.PendingStarts);
         wanted = new WantedWorkers(here);
         admissions = new Admissions(node, options, lifetime, wanted);
         drains = new MemberDrains(node, options, lifetime, admissions, log);
@@ -67,20 +67,18 @@ internal sealed partial class PoolMaster
 
     public PoolNode Node { get; }
 
-    /// <summary>Whether the pool stops, or has stopped.</summary>
-    public bool IsStopping => lifetime.Stopping.IsCancellationRequested;
-
-    /// <summary>The number of workers that were lost.</summary>
-    public long LostCount => lost.Count;
-
-    /// <inheritdoc cref="WorkerLauncher.Failures"/>
-    public StartFailures StartFailures => launcher.Failures;
-
     /// <summary>The credentials that nodes join with.</summary>
     public JoinCredentials Credentials => credentials!;
 
     /// <summary>Completes when the pool has stopped.</summary>
     public Task Stopped => stopped.Task;
+
+    /// <summary>Declares the process classes of a member that may be the master.</summary>
+    public static void Declare(ProcessOptions options)
+    {
+        options.Add<MasterProcess>();
+        JobPool.Declare(options);
+    }
 
     /// <summary>
     /// Starts the master's node and its lifelines. No node can join before <see cref="OpenAsync"/>, but workers can be
@@ -100,7 +98,7 @@ internal sealed partial class PoolMaster
                 here,
                 IsForThisMachine(options, here),
                 PoolLimits.Of(options, hosts),
-                JobPool.Declare,
+                Declare,
                 loggers,
                 cancellationToken
             )
@@ -136,7 +134,7 @@ internal sealed partial class PoolMaster
         pool = owned;
         drains.Jobs = owned.Jobs;
         RunningPools.Add(owned.View);
-        await Node.BeControlledAsync(this, cancellationToken).ConfigureAwait(false);
+        await TakeRequestsAsync(cancellationToken).ConfigureAwait(false);
         await Node.OpenAsync(cancellationToken).ConfigureAwait(false);
         if (options.MasterFailover)
             _ = standbys.KeepAsync();
@@ -152,7 +150,7 @@ internal sealed partial class PoolMaster
             WorkerStarts begun = new(
                 WorkerLocation.Of(hosts, options.Name, here),
                 StartAndKeepAsync,
-                location => starter.AnsweredStart(location.Node) is not null,
+                location => Node.PendingStarts.BeginOfAnswered(location.Node) is not null,
                 Node.Time
             );
             starts.RemoveWhere(static start => start.IsCompleted);
@@ -168,7 +166,7 @@ internal sealed partial class PoolMaster
             PoolStartFailure? failure = result.Failure;
             if (failure is null)
                 return result;
-            if (IsStopping && failure.RetryFor == TimeSpan.Zero)
+            if (admissions.IsStopping && failure.RetryFor == TimeSpan.Zero)
                 failure = failure with { Reason = "It was not ready yet when the pool stopped." };
             options.StartFailed?.Invoke(failure);
             return result with { Failure = failure };
@@ -184,16 +182,15 @@ internal sealed partial class PoolMaster
         }
     }
 
-    /// <inheritdoc cref="WorkerStarter.AnsweredStart"/>
-    public long? AnsweredStart(string worker) => starter.AnsweredStart(worker);
-
     // The requests of members and lifelines.
 
-    /// <inheritdoc cref="Admissions.Admit"/>
-    public string? Admit(PoolMemberInfo member) => admissions.Admit(member);
-
-    /// <inheritdoc cref="Admissions.RemoveMember"/>
-    public void RemoveMember(string node, long incarnation) => admissions.RemoveMember(node, incarnation);
+    /// <summary>Begins to decide which nodes join, and to serve the requests of members.</summary>
+    private async Task TakeRequestsAsync(CancellationToken cancellationToken)
+    {
+        Node.Admissions = admissions;
+        Node.Services.Add(this);
+        await Node.StartNamedAsync<MasterProcess>(IPoolMaster.Name, cancellationToken).ConfigureAwait(false);
+    }
 
     /// <inheritdoc cref="MemberDrains.Drain"/>
     public void Drain(string node, long asked = 0) => drains.Drain(node, asked);
@@ -235,26 +232,17 @@ internal sealed partial class PoolMaster
     public Task<IReadOnlyList<PoolStartFailure>> WhenGuardedAsync(CancellationToken cancellationToken) =>
         standbys.WhenStartedAsync(cancellationToken);
 
-    /// <summary>Makes a standby the master, with the node, jobs and credentials that it has joined with.</summary>
-    /// <returns>Null if the pool has stopped, or has removed this node.</returns>
-    public static async Task<PoolMaster?> TakeOverAsync(
-        MasterSeat seat,
-        PoolNode node,
-        JobPool jobs,
-        JoinCredentials credentials,
-        CancellationToken cancellationToken
-    )
+    /// <summary>
+    /// Creates the master that a standby becomes. It answers no lifeline before <see cref="BeginTermAsync"/>.
+    /// </summary>
+    /// <param name="record">The record that names the standby as the master.</param>
+    /// <param name="node">The standby's node.</param>
+    /// <param name="credentials">The credentials that the standby has joined with.</param>
+    public static PoolMaster ForStandby(MasterRecord record, PoolNode node, JoinCredentials credentials)
     {
-        MasterRecord? next = await ClaimRecordAsync(seat, node).ConfigureAwait(false);
-        if (next is null)
-        {
-            await seat.LeaveAsync().ConfigureAwait(false);
-            return null;
-        }
-
-        next.Options.MasterGrace = node.Limits.MasterGrace;
+        record.Options.MasterGrace = node.Limits.MasterGrace;
         string host = NodeName.HostOf(node.Name);
-        PoolMaster master = new(next.Options, host, node, node.Loggers.CreateLogger("Paxtor.Pool"))
+        return new PoolMaster(record.Options, host, node, node.Loggers.CreateLogger("Paxtor.Pool"))
         {
             credentials = credentials with
             {
@@ -263,36 +251,10 @@ internal sealed partial class PoolMaster
                 LifelinePort = node.LifelinePort,
             },
         };
-        await master.BeginTermAsync(seat, next, jobs, cancellationToken).ConfigureAwait(false);
-        return master;
     }
 
-    /// <summary>Writes the record that names a standby as the master.</summary>
-    /// <returns>Null if the last record does not have the standby as a member.</returns>
-    private static async Task<MasterRecord?> ClaimRecordAsync(MasterSeat seat, PoolNode node)
-    {
-        // A late write of the previous master makes this one fail. The seat then has the newer record.
-        while (true)
-        {
-            MasterRecord? last = seat.Found;
-            PoolMemberInfo? self = last?.Members.FirstOrDefault(m =>
-                m.Node == node.Name && m.Incarnation == node.Incarnation
-            );
-            if (last is null || self is null)
-                return null;
-            MasterRecord next = last with
-            {
-                Term = last.Term + 1,
-                Master = node.Name,
-                Members = [self, .. last.Members.Where(m => m != self && m.Node != last.Master)],
-            };
-            bool isWritten = await seat.TryWriteAsync(next).ConfigureAwait(false);
-            if (isWritten)
-                return next;
-        }
-    }
-
-    private async Task BeginTermAsync(
+    /// <summary>Continues where the previous master stopped.</summary>
+    public async Task BeginTermAsync(
         MasterSeat taken,
         MasterRecord record,
         JobPool parts,
@@ -301,7 +263,7 @@ internal sealed partial class PoolMaster
     {
         LogTakesOver(log, Node.Name, options.Name);
         drains.Jobs = parts.Jobs;
-        admissions.Inherit(record);
+        admissions.Inherit(record.Term, record.Members);
         Node.Table.Replace(record.Members);
         Node.Follow(Node.Name);
         // Members can ask to join from here on. They wait until the node is open.
@@ -309,12 +271,12 @@ internal sealed partial class PoolMaster
         // Hold writes the record at once. Without these workers in it, the next master would not start them again.
         lock (lifetime.Gate)
         {
-            wanted.Inherit(record);
+            wanted.Inherit(record.Workers);
             drains.Inherit(record);
         }
 
         Hold(taken);
-        await Node.BeControlledAsync(this, cancellationToken).ConfigureAwait(false);
+        await TakeRequestsAsync(cancellationToken).ConfigureAwait(false);
         Node.Services.Add(new FileRoot(null, 0));
         await parts.StartMasterProcessesAsync(cancellationToken).ConfigureAwait(false);
         await Node.OpenAsync(cancellationToken).ConfigureAwait(false);

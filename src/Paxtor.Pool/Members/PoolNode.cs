@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Paxtor.Node;
+using Paxtor.Pool.Code;
 using Paxtor.Transport;
 
 namespace Paxtor.Pool.Members;
@@ -34,6 +35,7 @@ internal sealed partial class PoolNode : IAsyncDisposable
     private readonly MemberEndTimes ends;
     private readonly ExpectedWorkers lost;
     private Task membership = Task.CompletedTask;
+    private long lostCount;
     private int disposed;
     private bool isDraining;
 
@@ -48,8 +50,8 @@ internal sealed partial class PoolNode : IAsyncDisposable
         Loggers = GuardedLoggerFactory.Of(loggers);
         log = Loggers.CreateLogger("Paxtor.Pool");
         ends = new MemberEndTimes(Time, Limits.MasterGrace);
-        lost = new ExpectedWorkers(Time, Limits.StartTimeout, worker => Control?.AnsweredStart(worker));
-        Copies = new Code.CopyProgress(Time, log);
+        lost = new ExpectedWorkers(Time, Limits.StartTimeout, PendingStarts.BeginOfAnswered);
+        Copies = new CopyProgress(Time, log);
         Table = new MemberTable(OnLeaving, OnChanged);
         Roster = Table;
         Services.Add(this);
@@ -110,15 +112,18 @@ internal sealed partial class PoolNode : IAsyncDisposable
     /// master reached its host in that time. The master starts it again, so a job that no member can take may wait for
     /// it. <see cref="MembersChanged"/> reports its return. Thread-safe.
     /// </summary>
-    public bool ExpectsWorkers => !masterLost.Task.IsCompleted && Control is not { IsStopping: true } && lost.Any;
+    public bool ExpectsWorkers => !masterLost.Task.IsCompleted && Admissions?.IsStopping != true && lost.Any;
 
     /// <summary>
     /// On the master, a line for each reason why workers did not start, to be appended to an error. Thread-safe.
     /// </summary>
-    public string StartFailures => Control?.StartFailures.Describe() ?? "";
+    public string StartFailures => FailedStarts.Describe();
 
     /// <summary>The workers that were lost and are not back.</summary>
     public IReadOnlyList<string> MissingWorkers => lost.Nodes;
+
+    /// <summary>The number of workers that this node has lost as the master. Thread-safe.</summary>
+    public long LostCount => Volatile.Read(ref lostCount);
 
     /// <summary>
     /// Whether this worker is one of those for which <see cref="ExpectsWorkers"/> is true. Thread-safe.
@@ -129,6 +134,9 @@ internal sealed partial class PoolNode : IAsyncDisposable
     /// Whether this node takes no new jobs, and leaves the pool when it has finished those that it has. Thread-safe.
     /// </summary>
     public bool IsDraining => Volatile.Read(ref isDraining);
+
+    /// <summary>Records, on the master, that a worker was lost. Thread-safe.</summary>
+    public void CountLoss() => Interlocked.Increment(ref lostCount);
 
     /// <summary>Records that a worker takes no more jobs, and that the master starts it again. Thread-safe.</summary>
     public void ExpectAnother(string worker) => lost.Expect(worker);
@@ -156,16 +164,22 @@ internal sealed partial class PoolNode : IAsyncDisposable
     internal string WorkerId { get; set; } = "";
 
     /// <summary>The files of the program that started the pool. Null if that is this process's own program.</summary>
-    internal Code.ApplicationFiles? Application { get; set; }
+    internal ApplicationFiles? Application { get; set; }
 
     /// <summary>Reports, on the master, the progress of the files that it sends to hosts.</summary>
-    internal Code.CopyProgress Copies { get; }
+    internal CopyProgress Copies { get; }
 
     /// <summary>Knows when removed nodes have ended.</summary>
     internal MemberEndTimes Ends => ends;
 
     /// <summary>Decides, on the master, which nodes may join. Null on other nodes, and if all may join.</summary>
-    internal PoolMaster? Control { get; private set; }
+    internal Admissions? Admissions { get; set; }
+
+    /// <summary>The workers that this node is starting, as the master.</summary>
+    internal PendingStarts PendingStarts { get; } = new();
+
+    /// <summary>Why this node, as the master, could not start workers.</summary>
+    internal StartFailures FailedStarts { get; } = new();
 
     /// <summary>Completes, on the master, when others may join.</summary>
     internal Task Opened => opened.Task;
@@ -214,7 +228,7 @@ internal sealed partial class PoolNode : IAsyncDisposable
             (options.JoinsVoters, options.Found) = (true, false);
         string master = $"{credentials.Master.Split('@')[0]}@{credentials.Endpoint}";
         options.Quorum.Add(role == PoolRole.Master ? PaxtorOptions.SingleQuorum : master);
-        declare(options.Processes.Add<MembersProcess>().Add<MasterProcess>());
+        declare(options.Processes.Add<MembersProcess>());
         node.Node = new PaxtorNode(NodeSettings.Read(options), node.Loggers, node.Services);
         await node.Node.StartAsync(cancellationToken).ConfigureAwait(false);
         return node;
@@ -501,16 +515,6 @@ internal sealed partial class PoolNode : IAsyncDisposable
     {
         await Node.WhenMemberAsync(Name, cancellationToken).ConfigureAwait(false);
         opened.TrySetResult();
-    }
-
-    /// <summary>
-    /// Sets, on the master, the object that decides which nodes join, and that handles the requests of members.
-    /// </summary>
-    public async Task BeControlledAsync(PoolMaster control, CancellationToken cancellationToken)
-    {
-        Control = control;
-        Services.Add(control);
-        await StartNamedAsync<MasterProcess>(MasterProcess.LocalName, cancellationToken).ConfigureAwait(false);
     }
 
     [LoggerMessage(

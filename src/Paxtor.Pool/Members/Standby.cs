@@ -15,6 +15,9 @@ internal sealed partial class Standby : IDisposable
     private readonly ILogger log;
     private readonly LifelineServer lifelines;
 
+    /// <summary>The master that this node has become. The threads of the lifelines read it.</summary>
+    private volatile PoolMaster? master;
+
     /// <param name="node">The standby's node, which has not joined yet.</param>
     /// <param name="pool">The parts of the pool on it.</param>
     /// <param name="credentials">The credentials that it joins with.</param>
@@ -28,8 +31,8 @@ internal sealed partial class Standby : IDisposable
         lifelines = PoolMaster.ServeLifelines(
             node,
             credentials,
-            (name, incarnation) => node.Control?.IsKept(name, incarnation),
-            (name, incarnation) => node.Control?.OnLifelineEnded(name, incarnation),
+            (name, incarnation) => master?.IsKept(name, incarnation),
+            (name, incarnation) => master?.OnLifelineEnded(name, incarnation),
             log
         );
         node.LifelinePort = lifelines.Port;
@@ -68,11 +71,7 @@ internal sealed partial class Standby : IDisposable
         {
             await WhenVoterAsync().ConfigureAwait(false);
             MasterSeat seat = await MasterSeat.TakeAsync(node.Node, CancellationToken.None).ConfigureAwait(false);
-            PoolMaster? master = await PoolMaster
-                .TakeOverAsync(seat, node, pool, credentials, CancellationToken.None)
-                .ConfigureAwait(false);
-            if (master is not null)
-                await master.Stopped.ConfigureAwait(false);
+            await LeadAsync(seat).ConfigureAwait(false);
             end = $"The pool {node.PoolName} has stopped.";
         }
 #pragma warning disable CA1031 // Every error ends this process, which is of no use any more.
@@ -85,6 +84,50 @@ internal sealed partial class Standby : IDisposable
         }
 
         node.LoseMaster(end);
+    }
+
+    /// <summary>
+    /// Makes this node the master until the pool stops. Returns at once if the pool has stopped, or has removed this
+    /// node.
+    /// </summary>
+    private async Task LeadAsync(MasterSeat seat)
+    {
+        MasterRecord? record = await ClaimRecordAsync(seat).ConfigureAwait(false);
+        if (record is null)
+        {
+            await seat.LeaveAsync().ConfigureAwait(false);
+            return;
+        }
+
+        PoolMaster next = PoolMaster.ForStandby(record, node, credentials);
+        master = next;
+        await next.BeginTermAsync(seat, record, pool, CancellationToken.None).ConfigureAwait(false);
+        await next.Stopped.ConfigureAwait(false);
+    }
+
+    /// <summary>Writes the record that names this node as the master.</summary>
+    /// <returns>Null if the last record does not have this node as a member.</returns>
+    private async Task<MasterRecord?> ClaimRecordAsync(MasterSeat seat)
+    {
+        // A late write of the previous master makes this one fail. The seat then has the newer record.
+        while (true)
+        {
+            MasterRecord? last = seat.Found;
+            PoolMemberInfo? self = last?.Members.FirstOrDefault(m =>
+                m.Node == node.Name && m.Incarnation == node.Incarnation
+            );
+            if (last is null || self is null)
+                return null;
+            MasterRecord next = last with
+            {
+                Term = last.Term + 1,
+                Master = node.Name,
+                Members = [self, .. last.Members.Where(m => m != self && m.Node != last.Master)],
+            };
+            bool isWritten = await seat.TryWriteAsync(next).ConfigureAwait(false);
+            if (isWritten)
+                return next;
+        }
     }
 
     /// <summary>

@@ -21,11 +21,11 @@ internal sealed class WantedWorkers(string here)
             return new Dictionary<string, PoolHost>(hosts, StringComparer.Ordinal);
     }
 
-    public void Inherit(MasterRecord record)
+    public void Inherit(IReadOnlyDictionary<string, PoolHost> workers)
     {
         lock (gate)
         {
-            foreach ((string node, PoolHost host) in record.Workers)
+            foreach ((string node, PoolHost host) in workers)
                 hosts[node] = host;
         }
     }

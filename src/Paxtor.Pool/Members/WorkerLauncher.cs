@@ -25,9 +25,6 @@ internal sealed partial class WorkerLauncher(
 
     private readonly Dictionary<string, Task<WorkerStart>> starting = new(StringComparer.Ordinal);
 
-    /// <summary>Why workers are not running.</summary>
-    public StartFailures Failures { get; } = new();
-
     public Task[] StartsInProgress()
     {
         lock (lifetime.Gate)
@@ -56,7 +53,7 @@ internal sealed partial class WorkerLauncher(
         {
             WorkerStart result = await start!.ConfigureAwait(false);
             if (!location.IsStandby)
-                Failures.Set(location.Node, result.Failure);
+                master.FailedStarts.Set(location.Node, result.Failure);
             return result;
         }
         finally

@@ -25,6 +25,7 @@ internal sealed class ShellProcess : IAsyncDisposable
     private readonly DirectWorker? direct;
     private readonly Queue<string> lines = new();
     private readonly TaskCompletionSource<string?> verdict = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource answered = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Channel<string> messages = Channel.CreateBounded<string>(
         new BoundedChannelOptions(MaxLines) { FullMode = BoundedChannelFullMode.DropOldest }
     );
@@ -40,7 +41,12 @@ internal sealed class ShellProcess : IAsyncDisposable
         this.process = process;
         input = process.StandardInput;
         this.direct = direct;
-        worker = direct is null ? 0 : process.Id;
+        if (direct is not null)
+        {
+            worker = process.Id;
+            answered.SetResult();
+        }
+
         if (begin.Length > 0)
             begun = WriteAsync(stream => stream.WriteAsync(Encoding.UTF8.GetBytes(begin)).AsTask(), isLast: false);
         Id = id;
@@ -51,6 +57,9 @@ internal sealed class ShellProcess : IAsyncDisposable
     /// The first line that was meant for the master, without its mark. Null if the shell ended without one.
     /// </summary>
     public Task<string?> Verdict => verdict.Task;
+
+    /// <summary>Completes when the worker's process runs, or there is a <see cref="Verdict"/>.</summary>
+    public Task Answered => answered.Task;
 
     /// <summary>
     /// The way in which the worker ended, once <see cref="Ended"/> has completed. The shell has killed the processes
@@ -220,6 +229,7 @@ internal sealed class ShellProcess : IAsyncDisposable
             verdict.TrySetResult($"{ShellScript.Ended} {process.ExitCode}");
         }
 
+        answered.TrySetResult();
         verdict.TrySetResult(null);
         messages.Writer.Complete();
     }
@@ -241,6 +251,7 @@ internal sealed class ShellProcess : IAsyncDisposable
     private void Tell(string message)
     {
         messages.Writer.TryWrite(message);
+        answered.TrySetResult();
         verdict.TrySetResult(message);
     }
 
@@ -248,6 +259,7 @@ internal sealed class ShellProcess : IAsyncDisposable
     private void Begun(int id)
     {
         Volatile.Write(ref worker, id);
+        answered.TrySetResult();
         lock (gate)
             lines.Clear();
     }

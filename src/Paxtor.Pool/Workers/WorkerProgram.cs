@@ -97,7 +97,7 @@ internal static class WorkerProgram
                 settings.Credentials,
                 settings.Name,
                 settings.IsStandby ? PoolRole.Standby : PoolRole.Worker,
-                JobPool.Declare,
+                PoolMaster.Declare,
                 log
             )
             .ConfigureAwait(false);

@@ -1,10 +1,10 @@
-using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Foundation.Time;
 using Paxtor.Pool.Code;
+using Paxtor.Pool.Jobs;
 using Paxtor.Pool.Members;
 
 namespace Paxtor.Pool.Workers;
@@ -21,29 +21,30 @@ internal sealed class WorkerStarter
     /// </summary>
     private static readonly TimeSpan RetryStallFor = TimeSpan.FromSeconds(1);
 
-    private readonly Jobs.JobCulture culture = Jobs.JobCulture.Current;
+    private readonly JobCulture culture = JobCulture.Current;
     private readonly PoolOptions options;
     private readonly string remoteShell;
     private readonly CopyProgress copies;
     private readonly ProgramUploads uploads;
     private readonly TimeProvider time;
-
-    /// <summary>The first shell of each start that is under way.</summary>
-    private readonly ConcurrentDictionary<string, (ShellProcess Shell, long At)> underWay = new(StringComparer.Ordinal);
+    private readonly PendingStarts pending;
 
     /// <param name="options">The settings of the pool.</param>
     /// <param name="log">The logger, if any.</param>
     /// <param name="copies">Reports the progress of the master's copies.</param>
     /// <param name="time">The clock.</param>
+    /// <param name="pending">Records the starts that are in progress.</param>
     public WorkerStarter(
         PoolOptions options,
         ILogger? log = null,
         CopyProgress? copies = null,
-        TimeProvider? time = null
+        TimeProvider? time = null,
+        PendingStarts? pending = null
     )
     {
         log ??= NullLogger.Instance;
         this.options = options;
+        this.pending = pending ?? new PendingStarts();
         this.time = time ?? BootTimeProvider.Instance;
         this.copies = copies ?? new CopyProgress(this.time, log);
         remoteShell = NearbyProgram.FindRemoteShell(options.RemoteShell) ?? options.RemoteShell;
@@ -54,15 +55,6 @@ internal sealed class WorkerStarter
     }
 
     public SshTunnels Tunnels { get; }
-
-    /// <summary>
-    /// Returns the timestamp at which a worker's start began. Null unless it is under way, and the shell on its host
-    /// has answered.
-    /// </summary>
-    public long? AnsweredStart(string worker) =>
-        underWay.TryGetValue(worker, out var start) && (start.Shell.Worker > 0 || start.Shell.Verdict.IsCompleted)
-            ? start.At
-            : null;
 
     /// <summary>
     /// Starts a worker, and waits until it has joined, or has made no progress for
@@ -153,7 +145,7 @@ internal sealed class WorkerStarter
         }
         finally
         {
-            underWay.TryRemove(location.Node, out _);
+            pending.Remove(location.Node);
         }
 
         async Task<string?> RunAsync()
@@ -161,7 +153,7 @@ internal sealed class WorkerStarter
             limit.Renew();
             stall = null;
             shell = Run(location, credentials);
-            underWay.TryAdd(location.Node, (shell, time.GetTimestamp()));
+            pending.Add(location.Node, shell.Answered, time.GetTimestamp());
             string? verdict = await SendSettingsAsync(shell, settings, joined, limit.Token).ConfigureAwait(false);
             limit.Renew();
             return verdict;
@@ -219,7 +211,7 @@ internal sealed class WorkerStarter
         await shell.Ended.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         shell.Kill(withChildren: true);
         bool ran = shell.Worker > 0;
-        bool hasAnswered = ran || underWay.GetValueOrDefault(location.Node).Shell != shell;
+        bool hasAnswered = ran || !pending.IsFirst(location.Node, shell.Answered);
         IReadOnlyList<string> lines = shell.LastLines;
         RemoteShellException? broken =
             verdict is null && !location.IsHere

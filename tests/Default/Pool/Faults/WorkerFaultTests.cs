@@ -34,7 +34,7 @@ public sealed class WorkerFaultTests
                 Assert.NotEqual(id, await pool.RunAsync(() => Chores.ProcessId(), there));
             }
 
-            Assert.Equal(kills, pool.Member.Control!.LostCount);
+            Assert.Equal(kills, pool.Member.LostCount);
             Assert.Equal(3, pool.Member.Members.Count);
         }
 

@@ -41,7 +41,7 @@ public sealed class DrainTests
             await File.WriteAllBytesAsync(enough, []);
             int count = await mapped + await single + await fromWorker;
             Assert.Equal(count, Directory.GetFiles(folder).Length);
-            Assert.Equal(0, pool.Member.Control!.LostCount);
+            Assert.Equal(0, pool.Member.LostCount);
 
             async Task<int> MapAsync()
             {
