@@ -2,9 +2,13 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Paxtor.Node;
+using Paxtor.Pool.Api;
 using Paxtor.Pool.Files;
+using Paxtor.Pool.Hosts;
+using Paxtor.Pool.Master;
 using Paxtor.Pool.Members;
-using Paxtor.Pool.Workers;
+using Paxtor.Pool.Platform;
+using Paxtor.Pool.Programs;
 using Paxtor.Processes;
 
 namespace Paxtor;

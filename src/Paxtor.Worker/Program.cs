@@ -4,6 +4,6 @@ using System.Reflection;
 // to find the worker's code by name.
 MethodInfo run = Assembly
     .Load("Paxtor.Pool")
-    .GetType("Paxtor.Pool.Workers.WorkerProgram", throwOnError: true)!
+    .GetType("Paxtor.Pool.WorkerMain.WorkerProgram", throwOnError: true)!
     .GetMethod("Run", BindingFlags.Public | BindingFlags.Static)!;
 return run.CreateDelegate<Func<string[], int>>()(args);

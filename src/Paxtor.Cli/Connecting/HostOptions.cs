@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Paxtor.Foundation.Text;
 using Paxtor.Node;
-using Paxtor.Pool.Workers;
+using Paxtor.Pool.Hosts;
 using Paxtor.Transport;
 
 namespace Paxtor.Cli.Connecting;

@@ -1,6 +1,6 @@
 using Paxtor.Cli.Printing;
 using Paxtor.Foundation.Unix;
-using Paxtor.Pool.Workers;
+using Paxtor.Pool.Hosts;
 
 namespace Paxtor.Cli.Running;
 

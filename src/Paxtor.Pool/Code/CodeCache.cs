@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Paxtor.Foundation.Files;
 using Paxtor.Pool.Members;
+using Paxtor.Pool.Programs;
 using Paxtor.Transport;
 
 namespace Paxtor.Pool.Code;

@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Reflection.PortableExecutable;
 using System.Runtime.Loader;
+using Paxtor.Pool.Programs;
 
 namespace Paxtor.Pool.Code;
 

@@ -1,4 +1,5 @@
 using Paxtor.Pool.Members;
+using Paxtor.Pool.Programs;
 using Paxtor.Transport;
 
 namespace Paxtor.Pool.Code;

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Runtime.CompilerServices;
+using Paxtor.Pool.Programs;
 
 namespace Paxtor.Pool.Code;
 

@@ -1,5 +1,6 @@
 using Paxtor.Pool.Files;
 using Paxtor.Pool.Members;
+using Paxtor.Pool.Programs;
 
 namespace Paxtor.Pool.Code;
 

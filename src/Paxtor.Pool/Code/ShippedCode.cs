@@ -1,5 +1,6 @@
 using System.Reflection;
 using Paxtor.Pool.Members;
+using Paxtor.Pool.Programs;
 
 namespace Paxtor.Pool.Code;
 

@@ -1,4 +1,5 @@
 using Paxtor.Foundation.Boundary;
+using Paxtor.Pool.Workers;
 
 namespace Paxtor.Pool.Members;
 

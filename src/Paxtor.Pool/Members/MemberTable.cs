@@ -1,4 +1,5 @@
 using System.Globalization;
+using Paxtor.Pool.Platform;
 
 namespace Paxtor.Pool.Members;
 
@@ -97,7 +98,7 @@ internal sealed class MemberTable(Action<IReadOnlyList<PoolMemberInfo>> leaving,
 /// </param>
 /// <param name="LifelinePort">The port of the lifelines on a standby. 0 on other members.</param>
 /// <param name="WorkerId">
-/// Identifies the processes of a worker on its host: the value of <see cref="Workers.WorkerProcessTree.Variable"/>.
+/// Identifies the processes of a worker on its host: the value of <see cref="WorkerProcessTree.Variable"/>.
 /// Empty for a node that no shell has started.
 /// </param>
 internal sealed record PoolMemberInfo(

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Paxtor.Pool.Workers;
 
 namespace Paxtor.Pool.Members;
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Paxtor.Pool.Workers;
 
 namespace Paxtor.Pool.Members;
 

@@ -2,7 +2,8 @@ using System.Net;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Paxtor.Node;
-using Paxtor.Pool.Code;
+using Paxtor.Pool.Programs;
+using Paxtor.Pool.Workers;
 using Paxtor.Transport;
 
 namespace Paxtor.Pool.Members;

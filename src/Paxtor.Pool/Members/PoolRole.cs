@@ -1,3 +1,5 @@
+using Paxtor.Pool.Master;
+
 namespace Paxtor.Pool.Members;
 
 /// <summary>The role of a node in its pool.</summary>

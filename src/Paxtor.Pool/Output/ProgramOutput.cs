@@ -1,6 +1,6 @@
 using System.Text;
 using Microsoft.Win32.SafeHandles;
-using Paxtor.Pool.Workers;
+using Paxtor.Pool.Platform;
 
 namespace Paxtor.Pool.Output;
 

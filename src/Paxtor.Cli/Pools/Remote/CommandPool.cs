@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Cli.Printing;
 using Paxtor.Cli.Running;
-using Paxtor.Pool.Workers;
+using Paxtor.Pool.Hosts;
 
 namespace Paxtor.Cli.Pools;
 

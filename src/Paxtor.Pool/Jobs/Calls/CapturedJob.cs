@@ -1,3 +1,4 @@
+using Paxtor.Pool.Globalization;
 using Paxtor.Pool.Values;
 
 namespace Paxtor.Pool.Jobs;

@@ -1,6 +1,7 @@
 using System.Reflection;
 using Paxtor.Foundation.Wire;
 using Paxtor.Pool.Code;
+using Paxtor.Pool.Programs;
 using Paxtor.Processes;
 
 namespace Paxtor.Pool.Jobs;

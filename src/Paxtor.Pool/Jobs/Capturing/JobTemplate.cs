@@ -1,4 +1,5 @@
 using System.Linq.Expressions;
+using Paxtor.Pool.Globalization;
 
 namespace Paxtor.Pool.Jobs;
 

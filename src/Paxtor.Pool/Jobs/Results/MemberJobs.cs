@@ -1,5 +1,5 @@
-using Paxtor.Pool.Members;
 using Paxtor.Pool.Values;
+using Paxtor.Pool.Workers;
 
 namespace Paxtor.Pool.Jobs;
 

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Paxtor.Pool.Workers;
+using Paxtor.Pool.Platform;
 
 namespace Paxtor.Pool.Jobs;
 

@@ -1,4 +1,5 @@
 using Paxtor.Foundation.Wire;
+using Paxtor.Pool.Globalization;
 using Paxtor.Processes;
 
 namespace Paxtor.Pool.Jobs;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Paxtor.Foundation.Wire;
 using Paxtor.Pool.Code;
+using Paxtor.Pool.Values;
 
 namespace Paxtor.Pool.Jobs;
 

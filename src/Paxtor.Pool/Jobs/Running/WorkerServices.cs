@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Reflection;
 using Microsoft.Extensions.DependencyInjection;
 using Paxtor.Pool.Code;
+using Paxtor.Pool.Globalization;
 
 namespace Paxtor.Pool.Jobs;
 

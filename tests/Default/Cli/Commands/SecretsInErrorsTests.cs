@@ -8,7 +8,8 @@ using Paxtor.Cli.Commands;
 using Paxtor.Etcd;
 using Paxtor.Foundation.Text;
 using Paxtor.Node;
-using Paxtor.Pool.Workers;
+using Paxtor.Pool.Api;
+using Paxtor.Pool.Hosts;
 using Paxtor.PostgreSql;
 
 namespace Paxtor.Cli.Tests.Commands;

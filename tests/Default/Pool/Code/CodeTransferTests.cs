@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Pool.Code;
 using Paxtor.Pool.Members;
+using Paxtor.Pool.Programs;
 using Paxtor.Pool.Tests.Kit;
 
 namespace Paxtor.Pool.Tests.Code;

@@ -1,4 +1,4 @@
-using Paxtor.Pool.Code;
+using Paxtor.Pool.Programs;
 
 namespace Paxtor.Pool.Tests.Code;
 

@@ -3,7 +3,8 @@ using System.Reflection.PortableExecutable;
 using System.Runtime.InteropServices;
 using System.Runtime.Loader;
 using Paxtor.Pool.Code;
-using static Paxtor.Pool.Code.CodeFileKind;
+using Paxtor.Pool.Programs;
+using static Paxtor.Pool.Programs.CodeFileKind;
 
 namespace Paxtor.Pool.Tests.Code;
 

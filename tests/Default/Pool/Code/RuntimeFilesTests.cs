@@ -1,5 +1,5 @@
 using System.Runtime.InteropServices;
-using Paxtor.Pool.Code;
+using Paxtor.Pool.Programs;
 using Paxtor.Pool.Tests.Kit;
 
 namespace Paxtor.Pool.Tests.Code;

@@ -1,4 +1,5 @@
 using Paxtor.Pool.Code;
+using Paxtor.Pool.Programs;
 
 namespace Paxtor.Pool.Tests.Code;
 

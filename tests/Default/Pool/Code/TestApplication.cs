@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Paxtor.Pool.Code;
+using Paxtor.Pool.Programs;
 
 namespace Paxtor.Pool.Tests.Code;
 

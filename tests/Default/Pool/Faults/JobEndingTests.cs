@@ -2,6 +2,7 @@ using Paxtor.Pool.Jobs;
 using Paxtor.Pool.Members;
 using Paxtor.Pool.Tests.Jobs;
 using Paxtor.Pool.Tests.Kit;
+using Paxtor.Pool.Workers;
 using Paxtor.Workers;
 
 namespace Paxtor.Pool.Tests.Faults;

@@ -1,5 +1,8 @@
 using System.Diagnostics;
+using Paxtor.Pool.Hosts;
+using Paxtor.Pool.Launching;
 using Paxtor.Pool.Members;
+using Paxtor.Pool.Programs;
 using Paxtor.Pool.Tests.Kit;
 using Paxtor.Pool.Workers;
 using Paxtor.Workers;

@@ -1,5 +1,6 @@
 using System.Globalization;
 using Paxtor.Foundation.Wire;
+using Paxtor.Pool.Globalization;
 using Paxtor.Pool.Jobs;
 
 namespace Paxtor.Pool.Tests.Jobs;

@@ -2,6 +2,7 @@ using Paxtor.Foundation.Wire;
 using Paxtor.Pool.Code;
 using Paxtor.Pool.Jobs;
 using Paxtor.Pool.Load;
+using Paxtor.Pool.Programs;
 using Paxtor.Processes;
 
 namespace Paxtor.Pool.Tests.Members;

@@ -1,5 +1,6 @@
 using Paxtor.Pool.Members;
 using Paxtor.Pool.Tests.Kit;
+using Paxtor.Pool.Workers;
 
 namespace Paxtor.Pool.Tests.Members;
 

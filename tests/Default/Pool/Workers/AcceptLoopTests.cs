@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
-using Paxtor.Pool.Workers;
+using Paxtor.Pool.Lifelines;
 
 namespace Paxtor.Pool.Tests.Workers;
 

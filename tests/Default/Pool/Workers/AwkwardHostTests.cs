@@ -1,8 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
+using Paxtor.Pool.Hosts;
+using Paxtor.Pool.Launching;
+using Paxtor.Pool.Master;
 using Paxtor.Pool.Members;
+using Paxtor.Pool.Programs;
 using Paxtor.Pool.Tests.Kit;
-using Paxtor.Pool.Workers;
+using Paxtor.Pool.WorkerMain;
 using Paxtor.Transport;
 using Paxtor.Workers;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.Versioning;
+using Paxtor.Pool.Programs;
 using Paxtor.Pool.Tests.Kit;
-using Paxtor.Pool.Workers;
 
 namespace Paxtor.Pool.Tests.Workers;
 

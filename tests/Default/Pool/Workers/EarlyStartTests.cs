@@ -1,6 +1,6 @@
 using System.Text;
 using Paxtor.Pool.Tests.Kit;
-using Paxtor.Pool.Workers;
+using Paxtor.Pool.WorkerMain;
 
 namespace Paxtor.Pool.Tests.Workers;
 

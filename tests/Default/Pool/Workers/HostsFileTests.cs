@@ -1,4 +1,5 @@
 using System.Text;
+using Paxtor.Pool.Hosts;
 using Paxtor.Pool.Tests.Kit;
 using Paxtor.Pool.Workers;
 

@@ -2,8 +2,8 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
+using Paxtor.Pool.Lifelines;
 using Paxtor.Pool.Tests.Kit;
-using Paxtor.Pool.Workers;
 using Paxtor.Transport;
 
 namespace Paxtor.Pool.Tests.Workers;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
+using Paxtor.Pool.Lifelines;
 using Paxtor.Pool.Tests.Kit;
-using Paxtor.Pool.Workers;
 
 namespace Paxtor.Pool.Tests.Workers;
 

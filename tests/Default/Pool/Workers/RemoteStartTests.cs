@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Text;
-using Paxtor.Pool.Members;
 using Paxtor.Pool.Tests.Kit;
+using Paxtor.Pool.Workers;
 using Paxtor.Workers;
 
 namespace Paxtor.Pool.Tests.Workers;

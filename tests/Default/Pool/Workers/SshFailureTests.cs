@@ -1,7 +1,8 @@
 using Microsoft.Extensions.Logging;
+using Paxtor.Pool.Hosts;
+using Paxtor.Pool.Launching;
 using Paxtor.Pool.Members;
 using Paxtor.Pool.Tests.Kit;
-using Paxtor.Pool.Workers;
 using Paxtor.Workers;
 
 namespace Paxtor.Pool.Tests.Workers;

@@ -1,7 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
+using Paxtor.Pool.Hosts;
+using Paxtor.Pool.Launching;
 using Paxtor.Pool.Tests.Kit;
-using Paxtor.Pool.Workers;
+using Paxtor.Pool.WorkerMain;
 
 namespace Paxtor.Pool.Tests.Workers;
 

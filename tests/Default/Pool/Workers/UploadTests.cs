@@ -1,4 +1,6 @@
-using Paxtor.Pool.Code;
+using Paxtor.Pool.Hosts;
+using Paxtor.Pool.Launching;
+using Paxtor.Pool.Programs;
 using Paxtor.Pool.Tests.Kit;
 using Paxtor.Pool.Workers;
 using Paxtor.Workers;

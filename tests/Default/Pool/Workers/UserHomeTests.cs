@@ -1,4 +1,4 @@
-using Paxtor.Pool.Workers;
+using Paxtor.Pool.Launching;
 
 namespace Paxtor.Pool.Tests.Workers;
 

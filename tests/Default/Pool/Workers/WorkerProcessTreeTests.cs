@@ -1,4 +1,4 @@
-using Paxtor.Pool.Workers;
+using Paxtor.Pool.Platform;
 
 namespace Paxtor.Pool.Tests.Workers;
 

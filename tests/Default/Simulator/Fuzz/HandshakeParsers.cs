@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Paxtor.Foundation.Wire;
-using Paxtor.Pool.Workers;
+using Paxtor.Pool.Lifelines;
 using Paxtor.Transport;
 
 namespace Fuzz;

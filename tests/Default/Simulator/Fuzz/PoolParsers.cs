@@ -4,11 +4,14 @@ using Paxtor;
 using Paxtor.Foundation.Wire;
 using Paxtor.Pool;
 using Paxtor.Pool.Code;
+using Paxtor.Pool.Globalization;
+using Paxtor.Pool.Hosts;
 using Paxtor.Pool.Jobs;
+using Paxtor.Pool.Launching;
 using Paxtor.Pool.Load;
 using Paxtor.Pool.Members;
 using Paxtor.Pool.Output;
-using Paxtor.Pool.Workers;
+using Paxtor.Pool.Programs;
 using Paxtor.Processes;
 using Paxtor.Transport;
 
