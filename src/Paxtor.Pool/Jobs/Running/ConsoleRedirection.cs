@@ -29,6 +29,7 @@ internal static class ConsoleRedirection
 }
 
 /// <summary>Sends what a job prints to the output of the job. Other text is the node's own output.</summary>
+/// <remarks><c>ShellProcess</c> recognizes this class by its full name in the stack of a crashed worker.</remarks>
 /// <param name="isError">Whether it replaces <see cref="Console.Error"/>.</param>
 /// <param name="real">The original writer.</param>
 internal sealed class JobWriter(bool isError, TextWriter real) : TextWriter(real.FormatProvider)

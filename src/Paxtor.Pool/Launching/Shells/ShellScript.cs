@@ -59,8 +59,7 @@ internal static class ShellScript
     public static string Quote(string word) => $"'{word.Replace("'", "'\\''", StringComparison.Ordinal)}'";
 
     /// <summary>
-    /// Returns the path of a worker's output file, as the shell on its host writes it, after
-    /// <see cref="FindHome"/>.
+    /// Returns the path of a worker's output file, as the shell on its host writes it, after <see cref="FindHome"/>.
     /// </summary>
     public static string OutputFile(string host) => $"$h/.paxtor.worker.out.{host}";
 
