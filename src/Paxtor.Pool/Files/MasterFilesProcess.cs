@@ -54,7 +54,7 @@ internal sealed class MasterFilesProcess(FileRoot root) : IMasterFiles
 
 /// <summary>
 /// Reads, deletes and lists files on the master. A process there, with the name <see cref="Name"/>. An error comes as
-/// the fault of the call, and <see cref="FileErrors"/> turns it into a file exception on the other side.
+/// the fault of the call, and <see cref="MasterFileErrors"/> turns it into a file exception on the other side.
 /// </summary>
 [ProcessContract("paxtor.pool.files.v1")]
 internal interface IMasterFiles

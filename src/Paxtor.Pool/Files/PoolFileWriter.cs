@@ -51,7 +51,7 @@ public sealed class PoolFileWriter : Stream
         ObjectDisposedException.ThrowIf(disposed, this);
         if (complete)
             return;
-        await FileErrors.CallAsync(path, target.CompleteAsync, cancellationToken).ConfigureAwait(false);
+        await MasterFileErrors.CallAsync(path, target.CompleteAsync, cancellationToken).ConfigureAwait(false);
         complete = true;
     }
 
@@ -69,9 +69,9 @@ public sealed class PoolFileWriter : Stream
             {
                 await target.WriteAsync(chunk).AsTask().WaitAsync(cancellationToken).ConfigureAwait(false);
             }
-            catch (Exception e) when (FileErrors.Of(e, path) is not null)
+            catch (Exception e) when (MasterFileErrors.Of(e, path) is not null)
             {
-                throw FileErrors.Of(e, path)!;
+                throw MasterFileErrors.Of(e, path)!;
             }
 
             length += chunk.Length;

@@ -111,7 +111,7 @@ public sealed class PoolFiles
                     cancellationToken
                 )
             );
-        Pid pid = await FileErrors.CallAsync(path, StartAsync, CancellationToken.None).ConfigureAwait(false);
+        Pid pid = await MasterFileErrors.CallAsync(path, StartAsync, CancellationToken.None).ConfigureAwait(false);
         return new PoolFileWriter(processes, pid, path);
     }
 
@@ -145,7 +145,7 @@ public sealed class PoolFiles
     /// <param name="cancellationToken">Cancels the operation.</param>
     /// <returns>False if the file did not exist.</returns>
     public Task<bool> DeleteAsync(string path, CancellationToken cancellationToken = default) =>
-        FileErrors.CallAsync(path, () => files.DeleteAsync(FileRoot.Portable(path)), cancellationToken);
+        MasterFileErrors.CallAsync(path, () => files.DeleteAsync(FileRoot.Portable(path)), cancellationToken);
 
     /// <summary>Lists the files of a directory, as paths for the other methods.</summary>
     /// <param name="directory">The directory. <c>.</c> is the shared directory itself.</param>
@@ -165,7 +165,7 @@ public sealed class PoolFiles
             .GetAsyncEnumerator(CancellationToken.None);
         await using (listing.ConfigureAwait(false))
         {
-            while (await FileErrors.NextAsync(listing, directory).ConfigureAwait(false))
+            while (await MasterFileErrors.NextAsync(listing, directory).ConfigureAwait(false))
                 yield return listing.Current;
         }
     }
@@ -182,11 +182,11 @@ public sealed class PoolFiles
             .GetAsyncEnumerator(CancellationToken.None);
         await using (reading.ConfigureAwait(false))
         {
-            while (await FileErrors.NextAsync(reading, path).ConfigureAwait(false))
+            while (await MasterFileErrors.NextAsync(reading, path).ConfigureAwait(false))
                 yield return reading.Current;
         }
     }
 
     private Task<long?> LengthAsync(string path, CancellationToken cancellationToken) =>
-        FileErrors.CallAsync(path, () => files.GetLengthAsync(FileRoot.Portable(path)), cancellationToken);
+        MasterFileErrors.CallAsync(path, () => files.GetLengthAsync(FileRoot.Portable(path)), cancellationToken);
 }
