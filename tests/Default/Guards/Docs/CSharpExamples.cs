@@ -55,13 +55,16 @@ internal static class CSharpExamples
             .Where(static f => !f.Contains("Microsoft.CodeAnalysis", StringComparison.Ordinal)),
     ];
 
+    public static PortableExecutableReference[] References { get; } =
+    [.. Assemblies.Select(static f => MetadataReference.CreateFromFile(f))];
+
     public static ImmutableArray<DiagnosticAnalyzer> Analyzers { get; } = [.. Create<DiagnosticAnalyzer>(Generators)];
 
     private static CSharpCompilation Empty { get; } =
         CSharpCompilation.Create(
             "Example",
             [ImplicitUsings],
-            Assemblies.Select(static f => MetadataReference.CreateFromFile(f)),
+            References,
             new CSharpCompilationOptions(
                 OutputKind.ConsoleApplication,
                 nullableContextOptions: NullableContextOptions.Enable

@@ -132,7 +132,7 @@ internal static class RecordText
             r.Encode()
         );
 
-    private static string Attempt(string title, State.JobAttempt? a) =>
+    private static string Attempt(string title, State.ScheduledAttempt? a) =>
         a is null
             ? ""
             : $"\n  {title} {a.Trigger} #{a.Number} counted={a.Counted} due={a.Due:O} retry={a.RetryAt:O}"

@@ -1,10 +1,9 @@
 using System.Text.RegularExpressions;
+using Docs;
 
 namespace Repository;
 
-/// <summary>
-/// Arrows between projects point one way only: the table of docs/internals/architecture.md.
-/// </summary>
+/// <summary>Projects, and their folders, use each other in one direction: see docs/internals/architecture.md.</summary>
 public sealed partial class LayeringTests
 {
     private static readonly Dictionary<string, string[]> Allowed = new(StringComparer.Ordinal)
@@ -64,107 +63,76 @@ public sealed partial class LayeringTests
         Assert.Empty(wrong);
     }
 
-    /// <summary>The folders of src/Paxtor. Each may use those before it.</summary>
-    private static readonly string[] Folders =
-    [
-        "Errors",
-        "Trimming",
-        "Loop",
-        "WorkerPools",
-        "Keys",
-        "Serialization",
-        "Store",
-        "State",
-        "Sessions",
-        "Queues",
-        "Locks",
-        "Processes",
-        "Names",
-        "Singletons",
-        "Node",
-        "Configuration",
-        "Hosting",
-    ];
+    private const string Injected = "An actor's constructor can ask for this public type of virtual actors.";
+    private const string InOptions = "The public ProcessOptions contains the options of virtual actors.";
 
-    [Fact]
-    public void Folders_UseOnlyThoseBelowThem()
+    /// <summary>The uses of a higher folder that released public types force, as "file -> type", with the reason.</summary>
+    private static readonly Dictionary<string, string> ForcedUses = new(StringComparer.Ordinal)
     {
-        List<string> wrong = [];
-        foreach (string file in Tree.Files("src/Paxtor", "*.cs"))
-        {
-            string path = Tree.Relative(file);
-            int folder = Array.IndexOf(Folders, path.Split('/')[2]);
-            if (folder < 0)
-            {
-                wrong.Add($"{path} is in no folder of the list");
-                continue;
-            }
+        ["Paxtor: IClusterNames -> INames"] = Injected,
+        ["Paxtor: IClusterNames -> NameTenure"] = Injected,
+        ["Paxtor: ProcessFactory -> INames"] = Injected,
+        ["Paxtor: ProcessFactory -> NameTenure"] = Injected,
+        ["Paxtor: NamedProcessSpec -> NameOptions"] = InOptions,
+        ["Paxtor: NamedProcessSpec -> NameRestart"] = InOptions,
+        ["Paxtor: ProcessDeclarations -> NameOptions"] = InOptions,
+        ["Paxtor: ProcessOptions -> NameOptions"] = InOptions,
+    };
 
-            // Singletons and Configuration share the namespace of Hosting, so only the next test can tell them apart.
-            foreach (Match used in Using().Matches(File.ReadAllText(file)))
-            {
-                string name = used.Groups[1].Value;
-                if (Array.IndexOf(Folders, name == "Hosting" ? "Singletons" : name) > folder)
-                    wrong.Add($"{path} uses {name}");
-            }
-        }
-
-        Assert.Empty(wrong);
-    }
-
-    /// <summary>
-    /// The uses of a type of a higher folder that remain, by file. This list may only shrink: move a new type down, or
-    /// give the lower folder an interface.
-    /// </summary>
-    private static readonly string[] UpwardUses =
-    [
-        "IClusterNames -> INames",
-        "IClusterNames -> NameTenure",
-        "LockRegistry -> IProcessRegistry",
-        "LockRegistry -> ProcessRef",
-        "NamedProcessSpec -> NameOptions",
-        "NamedProcessSpec -> NameRestart",
-        "ProcessDeclarations -> NameOptions",
-        "ProcessFactory -> INames",
-        "ProcessFactory -> NameTenure",
-        "ProcessOptions -> NameOptions",
-        "ProcessRuntime -> PaxtorNode",
-    ];
-
-    /// <summary>
-    /// Finds what no <c>using</c> line shows, since a type need not be in the namespace of its folder.
-    /// </summary>
-    [Fact]
-    public void Types_AreUsedOnlyFromTheirFolderAndAbove()
+    [Theory]
+    [InlineData("Paxtor")]
+    [InlineData("Paxtor.Quorum")]
+    [InlineData("Paxtor.Pool")]
+    [InlineData("Paxtor.Cli")]
+    public void Folders_UseOnlyThoseBeforeThemOnTheArchitecturePage(string project)
     {
-        var files = Tree.Files("src/Paxtor", "*.cs")
-            .Select(static f => new
-            {
-                Name = Path.GetFileNameWithoutExtension(f),
-                Folder = Tree.Relative(f).Split('/')[2],
-                Code = NoTypeUse().Replace(File.ReadAllText(f), string.Empty),
-            })
-            .ToList();
-        ILookup<string, int> folderOf = (
-            from file in files
-            let prefix = Namespace().Matches(file.Code)[^1].Groups[1].Value + "."
-            from Match type in TopLevelType().Matches(file.Code)
-            select (Name: prefix + type.Groups[1].Value, Folder: Array.IndexOf(Folders, file.Folder))
-        ).ToLookup(static t => t.Name, static t => t.Folder, StringComparer.Ordinal);
+        string[] order = FoldersOnThePage(project);
+        FolderUses uses = new(project, SourcesOf(project), CSharpExamples.References);
+        Assert.Equal(order.Order(), uses.Folders.Order());
 
-        string[] found =
+        string[] upward =
         [
-            .. from file in files
-            from visible in Namespace().Matches(file.Code).Select(static m => m.Groups[1].Value).Append("Paxtor")
-            from Match used in Name().Matches(file.Code)
-            from name in new[] { used.Groups[1].Value, used.Groups[1].Value + used.Groups[2].Value }
-            where folderOf[$"{visible}.{name}"].Any(folder => folder > Array.IndexOf(Folders, file.Folder))
-            select $"{file.Name} -> {name}",
+            .. uses.Upward(order)
+                .Select(use => $"{project}: {Path.GetFileNameWithoutExtension(use.File)} -> {use.Type}"),
         ];
-
-        Assert.Empty(found.Except(UpwardUses));
-        Assert.Empty(UpwardUses.Except(found));
+        string[] forced = [.. ForcedUses.Keys.Where(use => use.StartsWith($"{project}:", StringComparison.Ordinal))];
+        Assert.Empty(upward.Except(forced));
+        Assert.Empty(forced.Except(upward));
     }
+
+    [Theory]
+    [InlineData("class Low { High? field; }", "High")]
+    [InlineData("class Low { int Size => High.Size; }", "High")]
+    [InlineData("class Low { int Twice => 1.Double(); }", "High")]
+    [InlineData("[Mark] class Low;", "MarkAttribute")]
+    [InlineData("partial class Split;", "Split")]
+    [InlineData("class Low { int High => 1; int Other => High; } // High", null)]
+    public void UseOfAHigherFolder_IsFound_WithoutAUsingLine(string low, string? expected)
+    {
+        Dictionary<string, string> sources = new(StringComparer.Ordinal)
+        {
+            ["Lower/Low.cs"] = low,
+            ["Upper/High.cs"] = """
+                static class High { public const int Size = 1; public static int Double(this int n) => 2 * n; }
+                class MarkAttribute : Attribute;
+                partial class Split;
+                """,
+        };
+        FolderUses uses = new("Sample", sources, CSharpExamples.References);
+        Assert.Equal(expected, uses.Upward(["Lower", "Upper"]).SingleOrDefault()?.Type);
+    }
+
+    /// <summary>The first column of the table under the project's heading.</summary>
+    private static string[] FoldersOnThePage(string project)
+    {
+        string page = Tree.Read("docs/internals/architecture.md");
+        string section = page.Split("\n#").Single(text => text.StartsWith($"## {project}\n", StringComparison.Ordinal));
+        return [.. FolderRow().Matches(section).Select(static row => row.Groups[1].Value)];
+    }
+
+    private static Dictionary<string, string> SourcesOf(string project) =>
+        Tree.Files($"src/{project}", "*.cs")
+            .ToDictionary(file => Tree.Relative(file)[$"src/{project}/".Length..], File.ReadAllText);
 
     /// <summary>
     /// Not called abstractions, and yet what every host has: options, their binding, and the registration of health
@@ -229,24 +197,8 @@ public sealed partial class LayeringTests
     [GeneratedRegex(@"<ProjectReference Include=""[^""]*/([^/""]+)\.[cf]sproj""")]
     private static partial Regex Reference();
 
-    [GeneratedRegex(@"^using Paxtor\.(\w+);", RegexOptions.Multiline)]
-    private static partial Regex Using();
-
-    [GeneratedRegex(@"^(?:using|namespace) ([\w.]+);", RegexOptions.Multiline)]
-    private static partial Regex Namespace();
-
-    /// <summary>Comments and texts, and the names of members of enums, of properties and of nullable values.</summary>
-    [GeneratedRegex(@"//.*|""(?:[^""\\\n]|\\.)*""|^ +\w+,$|\b\w+(?= \{ get|\?\.)", RegexOptions.Multiline)]
-    private static partial Regex NoTypeUse();
-
-    [GeneratedRegex(
-        @"^(?:public|internal) (?:[a-z]+ )*(?:class|struct|interface|enum|record|delegate \S+) ([A-Z]\w*)",
-        RegexOptions.Multiline
-    )]
-    private static partial Regex TopLevelType();
-
-    [GeneratedRegex(@"(?<![.\w])(?:Paxtor\.)?([A-Z]\w*)(\.[A-Z]\w*)?")]
-    private static partial Regex Name();
+    [GeneratedRegex(@"^\| `([\w.]+)` \|", RegexOptions.Multiline)]
+    private static partial Regex FolderRow();
 
     [GeneratedRegex(@"<PackageReference Include=""([^""]+)""")]
     private static partial Regex Package();

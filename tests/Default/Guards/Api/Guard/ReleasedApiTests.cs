@@ -19,7 +19,7 @@ public sealed class ReleasedApiTests
         SortedSet<string> current = ApiSurface.Read(
             ApiSurface.Compilation.SourceModule.ReferencedAssemblySymbols.Where(static assembly =>
                 Directory.Exists(Path.Combine(Tree.Root, "src", assembly.Name))
-                && assembly.Name is not ("Paxtor.Cli" or "Paxtor.Generators")
+                && assembly.Name is not ("Paxtor.Cli" or "Paxtor.Generators" or "Paxtor.Generators.Loop")
             )
         );
         // The next record.
