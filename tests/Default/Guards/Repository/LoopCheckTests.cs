@@ -47,7 +47,7 @@ public sealed class LoopCheckTests
         Assert.Empty(Problems($"[OnLoop] class C : World {{ {members} }}"));
 
     [Theory]
-    [InlineData("async ValueTask A() => await Task.Delay(TimeSpan.Zero);", "Task.Delay")]
+    [InlineData("async ValueTask A() => await Task.Run(() => 1);", "Task.Run")]
     [InlineData("async Task A(Task other) => await other;", "other")]
     [InlineData("async ValueTask A() => await Task.Yield();", "Task.Yield")]
     [InlineData("async ValueTask A() => await Stream.WriteAsync(new byte[1].AsMemory());", "Stream.WriteAsync")]
