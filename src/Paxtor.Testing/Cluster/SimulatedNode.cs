@@ -236,6 +236,8 @@ public sealed class SimulatedNode
         if (ProcessRuntime is { } running)
             await running.StopAsync(StopTimeout);
 #pragma warning restore LOOP001
+        // The stop completes under the context of the actors, which the next awaits must not capture.
+        SynchronizationContext.SetSynchronizationContext(null);
         await LockService!.CloseAsync();
         services!.Close(inOrder: true);
         if (Voter is not null)
