@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -18,7 +19,7 @@ public sealed class LoopCheck : IIncrementalGenerator
 
     private static readonly DiagnosticDescriptor NotOnLoop = Rule(
         "LOOP002",
-        "Only [OnLoop] code can await this. Mark the type or method if it runs on the event loop, or else call "
+        "Only [OnLoop] code can await or return this. Mark the type or method if it runs on the event loop, or else call "
             + "RunOnLoopAsync"
     );
 
@@ -45,9 +46,13 @@ public sealed class LoopCheck : IIncrementalGenerator
     {
         if (node.Parent is not (ReturnStatementSyntax or ArrowExpressionClauseSyntax))
             return false;
-        TypeSyntax? type = node.FirstAncestorOrSelf<MemberDeclarationSyntax>() switch
+        SyntaxNode? function = node.Parent.FirstAncestorOrSelf<SyntaxNode>(static outer =>
+            outer is MemberDeclarationSyntax or LocalFunctionStatementSyntax or AnonymousFunctionExpressionSyntax
+        );
+        TypeSyntax? type = function switch
         {
             MethodDeclarationSyntax method when !method.Modifiers.Any(SyntaxKind.AsyncKeyword) => method.ReturnType,
+            LocalFunctionStatementSyntax local when !local.Modifiers.Any(SyntaxKind.AsyncKeyword) => local.ReturnType,
             PropertyDeclarationSyntax property => property.Type,
             _ => null,
         };
@@ -57,19 +62,14 @@ public sealed class LoopCheck : IIncrementalGenerator
     private static Diagnostic? Check(SyntaxNode node, SemanticModel model)
     {
         IOperation? operation = model.GetOperation(node);
+        IOperation? task = operation is IAwaitOperation awaiting ? awaiting.Operation : operation;
+        if (task is null)
+            return null;
         if (!LoopCode.Contains(node, model))
-        {
-            bool awaitsLoop = operation is IAwaitOperation awaited && CallsLoopCode(awaited.Operation);
-            return awaitsLoop ? Diagnostic.Create(NotOnLoop, node.GetLocation()) : null;
-        }
+            return CallsLoopCode(task) ? Diagnostic.Create(NotOnLoop, node.GetLocation()) : null;
 
-        bool leaves;
-        if (operation is IAwaitOperation awaiting)
-            leaves = !CompletesOnLoop(awaiting.Operation);
-        else if (IsAwait(node))
-            leaves = true;
-        else
-            leaves = IsValueTask(operation?.Type) && !CompletesOnLoop(operation!);
+        // What await using and await foreach wait for is never loop code.
+        bool leaves = node is StatementSyntax || !CompletesOnLoop(task);
         return leaves ? Diagnostic.Create(LeavesLoop, node.GetLocation()) : null;
     }
 
@@ -88,8 +88,15 @@ public sealed class LoopCheck : IIncrementalGenerator
     /// </summary>
     private static bool CompletesOnLoop(IOperation task)
     {
-        // A generator does not see generated types. The compiler reports whatever else cannot be resolved.
-        if (task is IInvalidOperation || task.Type is null or IErrorTypeSymbol)
+        // A generator does not see generated types, so a call that involves one has only candidates.
+        if (task is IInvalidOperation)
+        {
+            ImmutableArray<ISymbol> candidates = task.SemanticModel.GetSymbolInfo(task.Syntax).CandidateSymbols;
+            return candidates.IsEmpty || candidates.Any(LoopCode.Contains);
+        }
+
+        // A throw has no type, and the compiler itself reports an unknown one.
+        if (task.Type is null or IErrorTypeSymbol)
             return true;
         if (!IsValueTask(task.Type))
             return false;
@@ -97,6 +104,9 @@ public sealed class LoopCheck : IIncrementalGenerator
         {
             IConversionOperation conversion => CompletesOnLoop(conversion.Operand),
             IConditionalOperation choice => CompletesOnLoop(choice.WhenTrue) && CompletesOnLoop(choice.WhenFalse!),
+            ICoalesceOperation { Value: IConditionalAccessOperation optional } choice => CompletesOnLoop(
+                optional.WhenNotNull
+            ) && CompletesOnLoop(choice.WhenNull),
             ISwitchExpressionOperation choice => choice.Arms.All(static arm => CompletesOnLoop(arm.Value)),
             ILocalReferenceOperation variable => FirstValueOf(variable) is not { } value || CompletesOnLoop(value),
             IObjectCreationOperation creation => WrapsResultOrLoopCode(creation),

@@ -50,12 +50,14 @@ internal sealed class GrpcStream
         call.Cancel();
     }
 
+    /// <summary>On the thread of the connection.</summary>
     private void Deliver(byte[] message)
     {
         credit.Wait(CancellationToken.None);
         loop.PostInline(new Incoming(this, message));
     }
 
+    /// <summary>On the thread of the connection.</summary>
     private void PostEnd(GrpcReply end)
     {
         // A loop that has failed takes no message, and the connection's thread must get past its last frame.

@@ -6,8 +6,8 @@ namespace Paxtor.Foundation.Loop;
 /// </summary>
 /// <remarks>
 /// On a type, the mark covers all members, nested types and derived types. Other threads may call only a member whose
-/// comment says so, and such a member never awaits. On a member, the mark also covers the overrides and
-/// implementations. On a parameter, it covers the lambda that is passed.
+/// comment says so. On a member, the mark also covers the overrides and implementations. On a parameter, it covers the
+/// lambda that is passed.
 /// </remarks>
 [AttributeUsage(
     AttributeTargets.Class

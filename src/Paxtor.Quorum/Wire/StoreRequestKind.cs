@@ -1,5 +1,3 @@
-using Paxtor.Foundation.Loop;
-
 namespace Paxtor.Quorum.Wire;
 
 /// <summary>The kinds of <c>StoreRequest</c>. They decide how a voter handles it.</summary>
@@ -27,5 +25,4 @@ internal enum StoreRequestKind
 /// <summary>A lease that has expired on the leader.</summary>
 /// <param name="Lease">Its id.</param>
 /// <param name="Grant">Its <see cref="StateMachine.LeaseRecord.Grant"/>.</param>
-[OnLoop]
 internal readonly record struct LeaseExpiry(long Lease, long Grant);

@@ -9,10 +9,7 @@ using Paxtor.Transport;
 
 namespace Paxtor.Locks;
 
-/// <summary>
-/// The locks of one node. Other threads use
-/// <see cref="NodeLocks"/>.
-/// </summary>
+/// <summary>The locks of one node. Other threads use <see cref="NodeLocks"/>.</summary>
 [OnLoop]
 internal sealed class LockService
 {

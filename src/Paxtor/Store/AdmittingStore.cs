@@ -201,7 +201,7 @@ internal sealed partial class AdmittingStore : ICoordinationStore
             position = ++store.inFlight;
             // Nobody waits for the commit of a release, which may therefore be delayed on purpose.
             isMeasured = transaction.Ordered is null && !transaction.IsReadOnly;
-            Outcome.ConfigureAwait(false).GetAwaiter().UnsafeOnCompleted(OnEnded);
+            Outcome.GetAwaiter().UnsafeOnCompleted(OnEnded);
             return true;
         }
 

@@ -72,6 +72,7 @@ internal sealed partial class StarvationMonitor(EventLoop loop, ProcessScheduler
         return false;
     }
 
+    /// <summary>On the thread pool.</summary>
     void IThreadPoolWorkItem.Execute() => loop.Post(static m => m.OnAnswer(), this);
 
     private void Queue()

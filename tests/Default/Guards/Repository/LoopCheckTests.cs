@@ -43,6 +43,8 @@ public sealed class LoopCheckTests
     [InlineData("ValueTask<int> A(bool known) => known ? new(1) : Done.Task;")]
     [InlineData("ValueTask A(bool known) => known ? ValueTask.CompletedTask : new ValueTask(Done, 0);")]
     [InlineData("ValueTask A() => Store.DisposeAsync();")]
+    [InlineData("async ValueTask A(Generated g) => await Store.RevokeLeaseAsync(g.Lease);")]
+    [InlineData("ValueTask<int> A() { Func<ValueTask> other = () => { return UnmarkedAsync(); }; return Done.Task; }")]
     public void LoopCode_MayAwaitLoopCode(string members) =>
         Assert.Empty(Problems($"[OnLoop] class C : World {{ {members} }}"));
 
@@ -61,6 +63,9 @@ public sealed class LoopCheckTests
     [InlineData("ValueTask A(Task other) => new(other);", "new(other)")]
     [InlineData("ValueTask A() { return UnmarkedAsync(); }", "UnmarkedAsync")]
     [InlineData("void A() { async ValueTask B() => await Task.Yield(); }", "Task.Yield")]
+    [InlineData("async ValueTask A() { await B(); ValueTask B() => UnmarkedAsync(); }", "UnmarkedAsync")]
+    [InlineData("async ValueTask A() => await (Stream?.DisposeAsync() ?? default);", "DisposeAsync")]
+    [InlineData("async ValueTask A(Generated g) => await Stream.WriteAsync(g.Bytes);", "Stream.WriteAsync")]
     [InlineData("class Inner { async ValueTask A() => await Task.Yield(); }", "Task.Yield")]
     public void LoopCode_ThatWouldLeaveTheLoop_IsRejected(string members, string where)
     {
@@ -84,6 +89,13 @@ public sealed class LoopCheckTests
     public void OtherCode_CannotAwaitLoopCode(string code) =>
         Assert.Equal(("LOOP002", code), Assert.Single(Problems($"class C : World {{ async Task A() => {code}; }}")));
 
+    [Fact]
+    public void OtherCode_CannotPassLoopCodeOn() =>
+        Assert.Equal(
+            ("LOOP002", "Done.Task"),
+            Assert.Single(Problems("class C : World { ValueTask<int> A() => Done.Task; }"))
+        );
+
     private static List<(string Id, string Code)> Problems(string type)
     {
         string source = Surroundings + type;
@@ -94,7 +106,11 @@ public sealed class LoopCheckTests
             CSharpExamples.References,
             new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary)
         );
-        Assert.DoesNotContain(compilation.GetDiagnostics(), static d => d.Severity == DiagnosticSeverity.Error);
+        // The type Generated stands for what another generator adds, which this one does not see.
+        Assert.All(
+            compilation.GetDiagnostics().Where(static d => d.Severity == DiagnosticSeverity.Error),
+            static error => Assert.Contains("'Generated'", error.GetMessage(), StringComparison.Ordinal)
+        );
         return
         [
             .. from problem in CSharpGeneratorDriver

@@ -22,7 +22,7 @@ internal abstract class ServedMethod(Remoting remoting, ContractMethod method)
     /// <exception cref="ContractException">The arguments are malformed, or of another version.</exception>
     public abstract IServedMessage Make(NodeLink link, in CallFrame frame);
 
-    /// <summary>Reads arguments.</summary>
+    /// <summary>Reads arguments. Thread-safe, since the application's serializer runs off the loop.</summary>
     public TRequest Read<TRequest>(ReadOnlySpan<byte> bytes)
         where TRequest : struct, IProcessRequest<TRequest>
     {

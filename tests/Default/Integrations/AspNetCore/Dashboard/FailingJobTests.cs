@@ -9,7 +9,7 @@ public sealed class FailingJobTests
 {
     private static readonly DateTimeOffset Due = new(2026, 3, 1, 2, 0, 0, TimeSpan.Zero);
     private static readonly RunRecord Run = new(Schedule.Cron("0 2 * * *"), Due) { Begun = Due };
-    private static readonly JobAttempt First = new(Due, ScheduledJobTrigger.Schedule);
+    private static readonly ScheduledAttempt First = new(Due, ScheduledJobTrigger.Schedule);
 
     private readonly JobRules rules = new(new ClusterSingletonOptions(), new Random(1));
 
@@ -32,7 +32,7 @@ public sealed class FailingJobTests
     public void AGracefulShutdownDuringARun_IsNoError()
     {
         JobRecord job = rules.Begin(new JobRecord(), First, "a", Due);
-        JobAttempt? after = rules.After(job, First, TenureEndKind.Stopped, isShutdown: true, Due.AddSeconds(1));
+        ScheduledAttempt? after = rules.After(job, First, TenureEndKind.Stopped, isShutdown: true, Due.AddSeconds(1));
         ServiceRow row = RowOf(rules.End(job, First, after, TimeSpan.FromSeconds(1), error: null), leader: null);
         Assert.Equal(ScheduledJobOutcome.Interrupted, row.Outcome);
         Assert.Null(row.Error);
