@@ -633,11 +633,11 @@ public sealed class JobControlTests
         return work;
     }
 
-    private StoredJob Read() => Operator.Run(() => JobOrders.ReadAsync(Operator.Store, "k"));
+    private StoredScheduledJob Read() => Operator.Run(() => JobOrders.ReadAsync(Operator.Store, "k"));
 
     private ScheduledJobInfo Info()
     {
-        StoredJob stored = Read();
+        StoredScheduledJob stored = Read();
         return ScheduledJobInfo.Of("k", stored.Run!.Schedule, stored.Run, stored.Job, stored.Leader);
     }
 
