@@ -91,7 +91,7 @@ public sealed class LoopCheck : IIncrementalGenerator
         // A generator does not see generated types, so a call that involves one has only candidates.
         if (task is IInvalidOperation)
         {
-            ImmutableArray<ISymbol> candidates = task.SemanticModel.GetSymbolInfo(task.Syntax).CandidateSymbols;
+            ImmutableArray<ISymbol> candidates = task.SemanticModel!.GetSymbolInfo(task.Syntax).CandidateSymbols;
             return candidates.IsEmpty || candidates.Any(LoopCode.Contains);
         }
 
