@@ -25,7 +25,6 @@ public static class InScope
     public static DbContextOptionsBuilder dbOptions = null!;
     public static ModelBuilder modelBuilder = null!;
     public static ModelConfigurationBuilder configurationBuilder = null!;
-    public static JsonSerializerOptions jsonOptions = null!;
     public static HttpClient client = null!;
     public static ShopContext shop = null!;
     public static Invoice invoice = null!;
@@ -81,29 +80,10 @@ public sealed class ShopContext : DbContext
     public DbSet<Invoice> Invoices => Set<Invoice>();
 }
 
-public interface IChatHistory
-{
-    Task<Tally> RecountAsync(string user, CancellationToken cancellationToken);
-}
-
-public readonly record struct Tally(int Count, long RecountedUpTo);
-
-public sealed class ChatHub : Microsoft.AspNetCore.SignalR.Hub;
-
 // Stands for the file that readers copy from samples/Caching.
 public static class PaxtorBackplaneExtensions
 {
     public static ZiggyCreatures.Caching.Fusion.IFusionCacheBuilder WithPaxtorBackplane(
         this ZiggyCreatures.Caching.Fusion.IFusionCacheBuilder builder
     ) => builder;
-}
-
-public interface IRenderer
-{
-    byte[] Render(int frame);
-}
-
-public sealed class Renderer : IRenderer
-{
-    public byte[] Render(int frame) => [];
 }
