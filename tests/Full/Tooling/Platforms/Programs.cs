@@ -29,7 +29,12 @@ internal static class Programs
     /// <summary>Publishes into <c>programs</c> below a folder, and returns that.</summary>
     public static async Task<string> PublishAsync(string folder, string runtime, bool precompiles)
     {
-        CodeBlock[] blocks = [.. Page.Read("README.md").Blocks.Where(static b => b.Language == "csharp")];
+        // A block without that line is a fragment.
+        CodeBlock[] blocks =
+        [
+            .. Page.Read("README.md")
+                .Blocks.Where(static b => b.Code.Contains("using Paxtor", StringComparison.Ordinal)),
+        ];
         Assert.Equal(Readme.Count, blocks.Length);
         foreach ((string name, string word) in Readme)
         {
