@@ -19,8 +19,8 @@ public sealed class LoopCheck : IIncrementalGenerator
 
     private static readonly DiagnosticDescriptor NotOnLoop = Rule(
         "LOOP002",
-        "Only [OnLoop] code can await or return this. Mark the type or method if it runs on the event loop, or else call "
-            + "RunOnLoopAsync"
+        "Only [OnLoop] code can await or return this. Mark the type or method if it runs on the event loop, or else "
+            + "call RunOnLoopAsync"
     );
 
     /// <inheritdoc/>

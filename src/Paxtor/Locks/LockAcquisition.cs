@@ -12,8 +12,8 @@ namespace Paxtor.Locks;
 /// answers them.
 /// </summary>
 /// <remarks>
-/// <see cref="LockOwnership"/> takes over once the lock is held, and <see cref="LockQueueProtocol"/> talks to the store.
-/// The three are one object, so that a lock costs one allocation for them.
+/// <see cref="LockOwnership"/> takes over once the lock is held, and <see cref="LockQueueProtocol"/> talks to the
+/// store. The three are one object, so that a lock costs one allocation for them.
 /// </remarks>
 [OnLoop]
 internal abstract class LockAcquisition(LockService service, LockOwnerState? owner, Pid pid, LockKey key)

@@ -65,7 +65,9 @@ internal sealed class Batch
     /// <summary>The queues that it has left, for <see cref="LockQueueFloors"/>; null with earlier routines.</summary>
     public byte[]? NewFloors => Found.ElementAtOrDefault(Count);
 
-    /// <summary>The <see cref="LockQueueFloors">floor</see> of each step, as the routine takes it. May be empty.</summary>
+    /// <summary>
+    /// The <see cref="LockQueueFloors">floor</see> of each step, as the routine takes it. May be empty.
+    /// </summary>
     public List<long> Floors { get; } = [];
 
     /// <summary>The steps that have a <see cref="Shortcut"/>.</summary>

@@ -4,7 +4,9 @@ using Microsoft.CodeAnalysis.CSharp.Syntax;
 
 namespace Repository;
 
-/// <summary>A file names a type, or calls an extension method, that another top folder of its project declares.</summary>
+/// <summary>
+/// A file names a type, or calls an extension method, that another top folder of its project declares.
+/// </summary>
 internal sealed record FolderUse(string File, string Folder, string Type, string TypeFolder);
 
 /// <summary>

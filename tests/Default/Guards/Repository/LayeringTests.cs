@@ -66,7 +66,9 @@ public sealed partial class LayeringTests
     private const string Injected = "An actor's constructor can ask for this public type of virtual actors.";
     private const string InOptions = "The public ProcessOptions contains the options of virtual actors.";
 
-    /// <summary>The uses of a higher folder that released public types force, as "file -> type", with the reason.</summary>
+    /// <summary>
+    /// The uses of a higher folder that released public types force, as "file -> type", with the reason.
+    /// </summary>
     private static readonly Dictionary<string, string> ForcedUses = new(StringComparer.Ordinal)
     {
         ["Paxtor: IClusterNames -> INames"] = Injected,

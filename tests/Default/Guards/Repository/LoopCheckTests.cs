@@ -5,7 +5,9 @@ using Paxtor.Generators.Loop;
 
 namespace Repository;
 
-/// <summary>The check that keeps Paxtor's own code on its event loop, run on small classes with the real types.</summary>
+/// <summary>
+/// The check that keeps Paxtor's own code on its event loop, run on small classes with the real types.
+/// </summary>
 public sealed class LoopCheckTests
 {
     private const string Surroundings = """
