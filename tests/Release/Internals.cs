@@ -66,7 +66,7 @@ internal sealed class Internals : IDisposable
         ).ToArray();
         int all = Tests().Length;
         Delete(ofInternals);
-        int fit = Tests().Length;
+        string[] fit = Tests();
         Delete(WithUsers(changed.SelectMany(m => users[m])).Except(ofInternals));
         HashSet<TypeDefinition> kept = [.. modules[0].GetTypes()];
         foreach ((CustomAttribute attribute, _) in attributes.Where(a => !kept.Contains(a.Type)))
@@ -74,14 +74,15 @@ internal sealed class Internals : IDisposable
         string[] tests = Tests();
 
         string name = modules[0].Assembly.Name.Name;
+        string[] lost = [.. fit.Except(tests)];
         Console.WriteLine(
-            $"figure: {name} keeps {tests.Length} of {all} methods, loses {fit - tests.Length} to changed internals"
+            $"figure: {name} keeps {tests.Length} of {all} methods, loses {lost.Length} to changed internals"
         );
-        string loss = $"{name}: {fit - tests.Length} methods";
-        if (tests.Length < fit && !exemptions.Any(e => e.Covers(Treatment.Loses, loss)))
+        string loss = $"{name}: {lost.Length} methods";
+        if (lost.Length > 0 && !exemptions.Any(e => e.Covers(Treatment.Loses, loss)))
             report.Error(
                 $"{loss} cannot run. Keep what their helpers need, or list the loss in {Exemption.List}. "
-                    + $"Changed: {string.Join(", ", changed)}"
+                    + $"They are: {string.Join(", ", lost)}. Changed: {string.Join(", ", changed)}"
             );
 
         foreach (ModuleDefinition module in modules)
