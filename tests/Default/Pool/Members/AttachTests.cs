@@ -103,6 +103,39 @@ public sealed class AttachTests
         Assert.Equal(["taken-master@localhost", "taken@localhost"], Names(pool));
     }
 
+    /// <summary>An attached node has no master's class, so it must ask the master with a message.</summary>
+    [Fact]
+    [Trait("Run", "Full")]
+    public async Task AttachedNode_DrainsAnother_AndStopsThePool()
+    {
+        await using PaxtorNode voter = await StartAsync("voter", null, member: false);
+        string quorum = $"voter@localhost:{voter.LocalEndPoint!.Port}";
+        await using PaxtorNode a = await StartAsync("a", quorum, member: true);
+        await using PaxtorNode b = await StartAsync("b", quorum, member: true);
+        await voter.WhenMemberAsync(a.Name, default);
+        await voter.WhenMemberAsync(b.Name, default);
+        PoolOptions options = new()
+        {
+            Name = "asked",
+            Host = "localhost",
+            Node = voter,
+            Hosts = [],
+        };
+        await using WorkerPool pool = await WorkerPool.StartAsync(options);
+        await pool.AttachAsync(a.Name);
+        await pool.AttachAsync(b.Name);
+        await pool.RunAsync(() => Attached.KeepPool(), new JobOptions { Node = a.Name });
+        IPool poolOfA = Attached.Pool!;
+        Assert.Equal(a.Name, poolOfA.Node);
+
+        await poolOfA.DrainAsync(b.Name);
+        await Wait.UntilAsync(() => !Names(pool).Contains(b.Name));
+        Assert.Equal(["a@localhost", "asked-master@localhost"], Names(pool));
+
+        await poolOfA.StopAsync();
+        await Wait.UntilAsync(() => pool.Stopped.IsCompletedSuccessfully);
+    }
+
     private static string[] Names(WorkerPool pool) =>
         [.. pool.Member.Members.Select(static m => m.Node).Order(StringComparer.Ordinal)];
 
@@ -114,5 +147,14 @@ public sealed class AttachTests
         if (member)
             options.AddPoolMember();
         return PaxtorNode.StartAsync(options);
+    }
+
+    public static class Attached
+    {
+        /// <summary>The pool as the attached node sees it. That node runs in this process.</summary>
+        public static IPool? Pool { get; private set; }
+
+        [PoolJob]
+        public static void KeepPool() => Pool = JobContext.Current!.Pool;
     }
 }

@@ -1,3 +1,4 @@
+using Paxtor.Sessions;
 using Paxtor.Testing;
 
 namespace Paxtor.Tests.Processes.Remoting;
@@ -159,6 +160,32 @@ public sealed class SimulatedProcessesTests
         cluster.Simulation.RunFor(TimeSpan.FromMilliseconds(isKilled ? 500 : 1_000));
         Assert.Contains("p disposed", board.Lines);
         Assert.False(cluster["c2@sim"].IsRunning);
+    }
+
+    /// <summary>
+    /// The actors' stop completes under their synchronization context. If the rest of the shutdown captured that
+    /// context, each await would add a turn to the run, or continue on the thread pool.
+    /// </summary>
+    [Fact]
+    public void Node_Leaves_ClosesItsSessionWithoutTheActorsContext()
+    {
+        SimulatedCluster cluster = Start(8);
+        SimulatedNode node = cluster["c1@sim"];
+        Run(cluster, node, async () => await node.Processes.StartAsync(ProcessSpec.For<Probe>(board.Id, "p")));
+        Session session = node.LockService!.Sessions.Valid!;
+        int latePosts = 0;
+        node.Context!.Divert = item =>
+        {
+            if (session.IsLost)
+                latePosts++;
+            node.Loop!.Post(item);
+        };
+
+        node.Leave();
+
+        Assert.True(cluster.Simulation.RunUntil(() => !node.IsRunning, TimeSpan.FromSeconds(1)));
+        Assert.True(session.IsLost);
+        Assert.Equal(0, latePosts);
     }
 
     [Fact]
