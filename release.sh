@@ -65,7 +65,7 @@ notes=$(section "${version%%-*}")
 grep -qvE '^(#|\s*$)' <<<"$notes" ||
     fail "CHANGELOG.md of ${commit:0:8} has no release notes. Commit them under '## Unreleased' or '## ${version%%-*}'."
 
-need dotnet "the .NET 10 SDK"
+need dotnet "the .NET 11 SDK"
 need curl curl
 $prerelease || need pg_virtualenv "Debian's or Ubuntu's package postgresql"
 helm=$(command -v helm) || helm=$(tests/fetch.sh conda kubernetes-helm)/bin/helm || need helm Helm
@@ -78,7 +78,7 @@ if ! $dry_run; then
     need gh "the GitHub CLI"
     $has_engine || fail "The image cannot be built, since 'docker info' fails. Install and start Docker."
     [[ $(dotnet nuget push --help) == *NUGET_API_KEY* ]] ||
-        fail "This SDK cannot read NUGET_API_KEY from the environment. Install the latest .NET 10 SDK."
+        fail "This SDK cannot read NUGET_API_KEY from the environment. Install the latest .NET 11 SDK."
     [[ $(remote_git ls-remote "$REPOSITORY_URL" "refs/tags/$tag" "refs/tags/$tag^{}") == *"$commit"* ]] ||
         fail "$REPOSITORY_URL has no tag $tag at ${commit:0:8}. Push the tag, and check GH_TOKEN."
 fi

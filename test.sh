@@ -6,7 +6,7 @@
 #   ./test.sh --full                       also more faults, browser, ssh, shells, packing, samples, analyzers and lint
 #   ./test.sh --long                       also deliberate bugs, Kubernetes, platforms, other servers, upgrades, seeds
 #   ./test.sh --long Release               only the last release's tests, against today's build
-#   ./test.sh --long Net11                 only the core tests on the .NET 11 runtime
+#   ./test.sh --long RuntimeAsync          only the actor tests, compiled for runtime async
 #   ./test.sh --rest                       only what --full adds to the default tier
 #   ./test.sh Pool Raft                    programs of tests/Default and tests/Full, or folders in them
 #   ./test.sh Quorum -class '*LeaseTests'  some tests, of any tier: what follows the names goes to the test program
@@ -56,12 +56,12 @@ done
 by_name=
 [[ ! " ${options[*]} " =~ \ -(class|method|namespace|trait|filter)\  ]] || by_name=yes
 
-# The programs, in the order of the budget. Bugs, Format, Lint and Net11 are scripts, and have no project.
+# The programs, in the order of the budget. Bugs, Format, Lint and RuntimeAsync are scripts, and have no project.
 names=()
-declare -A project=([Bugs]='' [Format]='' [Lint]='' [Net11]='' [Release]=tests/Release/Release.csproj) budget=()
+declare -A project=([Bugs]='' [Format]='' [Lint]='' [RuntimeAsync]='' [Release]=tests/Release/Release.csproj) budget=()
 while read -r name default rest; do
     [[ $name == [A-Z]* ]] || continue
-    [[ ! $name =~ ^(Net11|Release)$ || $tier == long || ${#wanted[@]} -gt 0 ]] || continue
+    [[ ! $name =~ ^(RuntimeAsync|Release)$ || $tier == long || ${#wanted[@]} -gt 0 ]] || continue
     names+=("$name")
     case $tier in
         default) budget[$name]=$default ;;
@@ -101,7 +101,9 @@ for name in "${names[@]}"; do
     chosen+=("$name")
 done
 
-command -v dotnet >/dev/null 2>&1 || stop "The .NET SDK 10 is needed: https://dotnet.microsoft.com/download"
+command -v dotnet >/dev/null 2>&1 || stop "The .NET SDK 11 is needed: https://dotnet.microsoft.com/download"
+# The build of the Aspire sample needs the SDK's dnx, which is not on the PATH where only dotnet is linked into it.
+command -v dnx >/dev/null || PATH=$PATH:$(dirname "$(readlink -f "$(command -v dotnet)")")
 
 # missing: the packages that the chosen tests need and this machine lacks.
 missing() {
@@ -148,7 +150,7 @@ trap 'kill $(jobs -p) 2>/dev/null; wait; rm -rf "$work" {/dev/shm,"${TMPDIR:-/tm
 # build: the chosen projects and what they need, or the whole solution.
 build() {
     local solution=Paxtor.slnx files built=("${chosen[@]}")
-    [[ " ${chosen[*]} " != *" Net11 "* ]] || built+=(Core Paxtor)
+    [[ " ${chosen[*]} " != *" RuntimeAsync "* ]] || built+=(Paxtor)
     if [ ${#chosen[@]} -lt ${#names[@]} ]; then
         files=$(for name in "${built[@]}"; do [ -z "${project[$name]}" ] || echo "\"${project[$name]}\""; done)
         [ -n "$files" ] || return 0
@@ -192,7 +194,7 @@ start() {
     if [ -z "$by_name" ]; then
         [ "$tier" = long ] || filters+=(-trait- Run=Long)
         if [ $# -gt 1 ]; then
-            filters+=(-trait Run=Alone -parallel none)
+            filters+=(-trait Run=Alone -parallelMode none)
         else
             filters+=(-trait- Run=Alone)
             case $tier:$file in
@@ -201,7 +203,7 @@ start() {
             esac
         fi
     fi
-    [ -z "${PAXTOR_RESULTS:-}" ] || filters+=(-xml "$PAXTOR_RESULTS/${title// /-}-$tier.xml")
+    [ -z "${PAXTOR_RESULTS:-}" ] || filters+=(-result-xml "$PAXTOR_RESULTS/${title// /-}-$tier.xml")
     case $name in
         # The first wait for other processes much of the time. More tests of the second would only stall the others.
         Cli | Engines) filters+=(-maxThreads 6) ;;
@@ -211,10 +213,10 @@ start() {
         Bugs) command=(tests/mutants/run.sh); [ "$tier" = long ] || command+=(--apply-only) ;;
         Lint) command=(tests/lint/run.sh) ;;
         Format) command=(format) ;;
-        Net11) command=(tests/Net11/run.sh "${options[@]}") ;;
+        RuntimeAsync) command=(tests/RuntimeAsync/run.sh "${options[@]}") ;;
         Release) command=(tests/Release/run.sh "${options[@]}") ;;
         *)
-            file=${file%/*}/bin/Release/net10.0/$(basename "${file%.*}")
+            file=${file%/*}/bin/Release/net11.0/$(basename "${file%.*}")
             command=("$file" -noColor -noLogo -diagnostics -longRunning 150 "${filters[@]}" "${options[@]}")
             [ -z "${PAXTOR_TEST_LIMIT:-}" ] || command=(timeout -v -k 10 "$PAXTOR_TEST_LIMIT" "${command[@]}")
             ;;

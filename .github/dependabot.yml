@@ -23,9 +23,6 @@ updates:
       - dependency-name: Microsoft.Extensions.Configuration.Binder
       - dependency-name: Microsoft.Extensions.DependencyInjection
       - dependency-name: Microsoft.Extensions.Diagnostics.HealthChecks
-      - dependency-name: Microsoft.Extensions.Hosting.Abstractions
-      - dependency-name: Microsoft.Extensions.Logging.Abstractions
-      - dependency-name: Microsoft.Extensions.Options
       # These have both an oldest and a current version. Raise the current one by hand.
       - dependency-name: Npgsql
       - dependency-name: Npgsql.EntityFrameworkCore.PostgreSQL

@@ -21,6 +21,8 @@ if [ ! -d "$built" ]; then
     draft=$(mktemp -d "$built.XXXXXX")
     trap 'rm -rf "$sources" "$draft"' EXIT
     git archive "$commit" | tar -x -C "$sources"
+    # A release may ask for an older SDK. Today's builds it for its own framework, and RollForward runs it on today's.
+    rm -f "$sources/global.json"
 
     projects=()
     for folder in src/Paxtor.Generators src/Paxtor.PostgreSql tests/Workers/{Lock,Test}Worker src/Paxtor.Cli; do
@@ -31,7 +33,7 @@ if [ ! -d "$built" ]; then
     # Without the audit: a vulnerability that is found later must not fail the build of a release. Without build
     # servers: they would keep the output of this script open.
     dotnet build "$sources/release.slnf" -c Release -v q -clp:NoSummary --disable-build-servers \
-        -p:RunAnalyzers=false -p:NuGetAudit=false -p:TreatWarningsAsErrors=false >&2
+        -p:RunAnalyzers=false -p:NuGetAudit=false -p:TreatWarningsAsErrors=false -p:RollForward=Major >&2
     for project in "${projects[@]}"; do cp -R "$sources/${project%/*}"/bin/Release/*/. "$draft"; done
     # From the fourth release on, one program holds all workers.
     if [ ! -e "$draft/LockWorker" ]; then

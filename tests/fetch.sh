@@ -53,7 +53,7 @@ nuget() {
     for package in "$@"; do items+="<PackageDownload Include='${package%/*}' Version='[${package#*/}]' />"; done
     mkdir -p "$folder"
     echo "<Project Sdk='Microsoft.NET.Sdk'><ItemGroup>$items</ItemGroup></Project>" >"$folder/fetch.csproj"
-    dotnet restore "$folder/fetch.csproj" -v q --packages "$folder" -p:TargetFramework=net10.0 --disable-build-servers
+    dotnet restore "$folder/fetch.csproj" -v q --packages "$folder" -p:TargetFramework=net11.0 --disable-build-servers
 }
 
 # Several tests may ask for the same folder at once.

@@ -6,7 +6,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 export LC_ALL=C
 project=tests/Default/Guards
-output=$project/bin/Release/net10.0
+output=$project/bin/Release/net11.0
 dotnet build $project -c Release -v q -nologo -clp:NoSummary
 $output/Paxtor.Guards.Tests -noColor -noLogo -class '*.ReleasedApiTests'
 for unshipped in src/*/PublicAPI.Unshipped.txt; do

@@ -13,11 +13,11 @@ folders=$(awk '/^[^#]/ && !seen[$1]++ { print $1 }' portable.txt)
 for folder in $folders; do
     classes=$(awk -v folder="$folder" '$1 == folder { $1 = ""; print }' portable.txt)
     # One at a time, since each certificate with a key is a file on Windows, and a keychain on macOS.
-    options=(-noColor -noLogo -parallel none -trait- Run=Long)
+    options=(-noColor -noLogo -parallelMode none -trait- Run=Long)
     for class in $classes; do options+=(-class "*.$class"); done
     echo "== $folder"
     if dotnet build "Default/$folder" -c Release -v q -p:RestoreLockedMode=true &&
-        dotnet "Default/$folder"/bin/Release/net10.0/*.Tests.dll "${options[@]}" </dev/null; then
+        dotnet "Default/$folder"/bin/Release/net11.0/*.Tests.dll "${options[@]}" </dev/null; then
         passed=$((passed + 1))
     else
         failed=$((failed + 1))

@@ -25,7 +25,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - run: ./release.sh --dry-run --skip-tests "$GITHUB_REF_NAME"
 
   # For a tag, this is the long tier. It gets no secrets.
@@ -50,7 +50,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       # Trusted publishing, since a stored key would expire between releases. This one lasts an hour, like the job.
       - uses: NuGet/login@v1
         id: nuget

@@ -38,7 +38,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
       - uses: mamba-org/setup-micromamba@v2
         if: env.LONG == 'true'
         with:
@@ -65,7 +65,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
         env:
           # Apart from the SDKs of the image, of which dotnet would use the newest.
           DOTNET_INSTALL_DIR: ${{ runner.temp }}/dotnet

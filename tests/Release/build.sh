@@ -19,11 +19,12 @@ if [ ! -f "$archive" ]; then
     trap 'rm -rf "$sources" "$archive.$$"' EXIT
     git archive "$commit" | tar -x -C "$sources"
     cd "$sources"
+    rm global.json
     list=$(for folder in "${folders[@]}"; do printf '"%s",' "$folder"/*.Tests.?sproj; done)
     echo "{ \"solution\": { \"path\": \"Paxtor.slnx\", \"projects\": [ ${list%,} ] } }" >release.slnf
-    # tests/build-release.sh explains the options.
+    # tests/build-release.sh explains the options, and why global.json goes.
     dotnet build release.slnf -c Release -v q -nologo -clp:NoSummary --disable-build-servers \
-        -p:RunAnalyzers=false -p:NuGetAudit=false -p:TreatWarningsAsErrors=false >&2
+        -p:RunAnalyzers=false -p:NuGetAudit=false -p:TreatWarningsAsErrors=false -p:RollForward=Major >&2
     tar -cf "$archive.$$" --exclude=obj --exclude='./src/*/bin' .
     mv "$archive.$$" "$archive"
 fi

@@ -12,4 +12,4 @@ archive=$(tests/Release/build.sh)
 tree=$(mktemp -d)
 trap 'rm -rf "$tree"' EXIT
 tar -xf "$archive" -C "$tree"
-tests/Release/bin/Release/net10.0/Release "$tree" "$@"
+tests/Release/bin/Release/net11.0/Release "$tree" "$@"

@@ -11,9 +11,9 @@ hunts=yes
 if [ "${1:-}" = --apply-only ]; then hunts=; shift; fi
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)
-program=tests/Default/Simulator/bin/Release/net10.0/Paxtor.Simulator.Tests
+program=tests/Default/Simulator/bin/Release/net11.0/Paxtor.Simulator.Tests
 # The simulator does not run PostgreSQL. Bugs named postgresql-* are hunted by tests with a real server, which have no seeds.
-real=tests/Default/Engines/bin/Release/net10.0/Paxtor.Engines.Tests
+real=tests/Default/Engines/bin/Release/net11.0/Paxtor.Engines.Tests
 seeds_without=3
 # A bug can make the code loop without end.
 limit=20m

@@ -44,7 +44,7 @@ internal sealed class PeerProject(string folder, string name, string peers)
         }
     }
 
-    public string FindProgram() => Path.Combine(FindCheckout(), folder, "bin/Release/net10.0", name);
+    public string FindProgram() => Path.Combine(FindCheckout(), folder, "bin/Release/net11.0", name);
 
     private string FindCheckout() =>
         CheckoutOf(AppContext.BaseDirectory)

@@ -16,7 +16,7 @@ IResourceBuilder<IResourceWithConnectionString> paxtor = builder.Configuration["
     ? builder.AddPaxtor("paxtor").WithVoters(3)
     : builder.AddConnectionString("database");
 builder
-    .AddProject<Projects.Shop>("shop")
+    .AddDotnetProject("shop", "../Shop/Shop.csproj")
     .WithReference(paxtor)
     .WaitFor(paxtor)
     .WithHttpHealthCheck("/ready")

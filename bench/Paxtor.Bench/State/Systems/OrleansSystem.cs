@@ -26,9 +26,9 @@ internal sealed class OrleansSystem : StateSystem
     /// <exception cref="PeerMissingException">A part is missing. The message says where to get it.</exception>
     public static async Task<OrleansSystem> StartAsync(BenchOptions options)
     {
-        // From bench/Paxtor.Bench/bin/Release/net10.0.
+        // From bench/Paxtor.Bench/bin/Release/net11.0.
         string program = Path.GetFullPath(
-            Path.Combine(AppContext.BaseDirectory, "../../../../Orleans/bin/Release/net10.0/OrleansPeer")
+            Path.Combine(AppContext.BaseDirectory, "../../../../Orleans/bin/Release/net11.0/OrleansPeer")
         );
         if (!File.Exists(program))
             throw new PeerMissingException($"{program} is missing. Build it: dotnet build -c Release bench/Orleans");

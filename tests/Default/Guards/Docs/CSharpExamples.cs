@@ -23,12 +23,10 @@ internal static class CSharpExamples
         Microsoft.Extensions.Hosting Microsoft.Extensions.Logging
         """;
 
-    /// <summary>What Aspire's SDK adds to an AppHost whose project references one named Shop.</summary>
+    /// <summary>The implicit namespaces of an Aspire AppHost.</summary>
     private const string AppHost = """
         global using Aspire.Hosting;
         global using Aspire.Hosting.ApplicationModel;
-        namespace Projects;
-        public sealed class Shop : IProjectMetadata { public string ProjectPath => ""; }
         """;
 
     private static readonly SyntaxTree ImplicitUsings = CSharpSyntaxTree.ParseText(

@@ -63,7 +63,7 @@ public sealed class PlatformFilesTests
         const string List = """
             {"targets": {".NETCoreApp,Version=v10.0": {
               "App/1": {"runtime": {"App.dll": {}}},
-              "Sql/1": {"runtime": {"lib/net10.0/Sql.dll": {}}, "runtimeTargets": {
+              "Sql/1": {"runtime": {"lib/net11.0/Sql.dll": {}}, "runtimeTargets": {
                 "runtimes/unix/Sql.dll": {"rid": "unix", "assetType": "runtime"},
                 "runtimes/unix/sni.so": {"rid": "unix", "assetType": "native"},
                 "runtimes/osx/Sql.dll": {"rid": "osx", "assetType": "runtime"}}}}}}

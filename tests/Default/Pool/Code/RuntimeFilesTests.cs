@@ -12,7 +12,7 @@ public sealed class RuntimeFilesTests
           "targets": { "any": {
             "runtimepack.Microsoft.NETCore.App.Runtime.linux-x64/10.0.0": { "runtime": { "System.Linq.dll": {} }, "native": { "libSystem.Native.so": {} } },
             "runtimepack.Microsoft.AspNetCore.App.Runtime.linux-x64/10.0.0": { "runtime": { "Microsoft.AspNetCore.dll": {} } },
-            "System.Signed.As.The.Runtime/1.0.0": { "runtime": { "lib/net10.0/System.Linq.Parallel.dll": {} } }
+            "System.Signed.As.The.Runtime/1.0.0": { "runtime": { "lib/net11.0/System.Linq.Parallel.dll": {} } }
           } }
         }
         """;

@@ -15,7 +15,7 @@ fi
 [ -x "$out/tool/sharpfuzz" ] || dotnet tool install SharpFuzz.CommandLine --version 2.3.0 --tool-path "$out/tool" >/dev/null
 dotnet build .. -c Release -v q -nologo -clp:NoSummary
 rm -rf "$out/bin" "$out/seeds"
-cp -r ../bin/Release/net10.0 "$out/bin"
+cp -r ../bin/Release/net11.0 "$out/bin"
 targets=("$@")
 [ ${#targets[@]} -gt 0 ] || mapfile -t targets < <("$out/bin/Paxtor.Simulator.Tests" targets)
 for target in "${targets[@]}"; do "$out/bin/Paxtor.Simulator.Tests" seeds "$target" "$out/seeds/$target"; done

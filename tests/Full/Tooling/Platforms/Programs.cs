@@ -22,7 +22,7 @@ internal static class Programs
     };
 
     /// <summary>The folder of the command as it was built for this machine, with all of Paxtor's assemblies.</summary>
-    public static string Built { get; } = $"{Tree.Root}/src/Paxtor.Cli/bin/Release/net10.0";
+    public static string Built { get; } = $"{Tree.Root}/src/Paxtor.Cli/bin/Release/net11.0";
 
     public static IEnumerable<string> All => [.. Readme.Keys, Command, "Checks", "Mixed", "Paxtor.Worker"];
 
@@ -70,9 +70,9 @@ internal static class Programs
             $"""
             <ItemGroup>
               <Compile Include="{Tree.Root}/tests/Workers/PoolApp/Tours/*.cs" />
-              <PackageReference Include="Microsoft.Data.Sqlite" Version="10.0.14" />
+              <PackageReference Include="Microsoft.Data.Sqlite" Version="11.0.1" />
               <PackageReference Include="SSH.NET" Version="2026.0.1" />
-              <PackageReference Include="System.IO.Ports" Version="10.0.14" />
+              <PackageReference Include="System.IO.Ports" Version="11.0.1" />
             </ItemGroup>
             """,
             $"<RuntimeIdentifier>{runtime}</RuntimeIdentifier><GenerateDependencyFile>true</GenerateDependencyFile>"
@@ -96,7 +96,7 @@ internal static class Programs
             <ItemGroup>
               <Reference Remove="{Built}/Paxtor.dll;{Built}/{library}.dll" />
               <Using Remove="Microsoft.*" />
-              <Compile Include="{Tree.Root}/src/{library}/obj/Release/net10.0/{library}.AssemblyInfo.cs" />
+              <Compile Include="{Tree.Root}/src/{library}/obj/Release/net11.0/{library}.AssemblyInfo.cs" />
               <AdditionalFiles Include="{Tree.Root}/src/{library}/Protos/*.proto" />
               <Analyzer Include="{Tree.Root}/src/Paxtor.Generators.Protobuf/bin/Release/netstandard2.0/*.dll" />
             </ItemGroup>
@@ -117,7 +117,7 @@ internal static class Programs
             );
         await DotNetAsync("build", $"{folder}/{library}", "-c", "Release");
         File.Copy(
-            $"{folder}/{library}/bin/Release/net10.0/{library}.dll",
+            $"{folder}/{library}/bin/Release/net11.0/{library}.dll",
             $"{folder}/programs/{library}.dll",
             overwrite: true
         );
@@ -151,7 +151,7 @@ internal static class Programs
             $"""
             <Project Sdk="Microsoft.NET.Sdk.Web">
               <PropertyGroup>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <Nullable>enable</Nullable>
                 <AllowUnsafeBlocks>true</AllowUnsafeBlocks>

@@ -14,7 +14,7 @@ public sealed class InstallTests(PackedPackages packages)
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <Nullable>enable</Nullable>
                 <UseSharedCompilation>false</UseSharedCompilation>
@@ -48,10 +48,10 @@ public sealed class InstallTests(PackedPackages packages)
         Assert.Contains("Only this program owns \"nightly-report\"", output, StringComparison.Ordinal);
         // The copy for linux-x64 is compiled ahead of time.
         Assert.Equal(
-            ["Paxtor.Worker.dll", "runtimes/linux-x64/lib/net10.0/Paxtor.Worker.dll"],
+            ["Paxtor.Worker.dll", "runtimes/linux-x64/lib/net11.0/Paxtor.Worker.dll"],
             Directory
                 .GetFiles(Path.Combine(packages.Folder, "shop/bin"), "Paxtor.Worker.dll", SearchOption.AllDirectories)
-                .Select(f => Path.GetRelativePath(Path.Combine(packages.Folder, "shop/bin/Debug/net10.0"), f))
+                .Select(f => Path.GetRelativePath(Path.Combine(packages.Folder, "shop/bin/Debug/net11.0"), f))
                 .Order(StringComparer.Ordinal)
         );
 

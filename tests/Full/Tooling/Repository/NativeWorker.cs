@@ -23,7 +23,7 @@ internal sealed class NativeWorker(params string[] command)
         Tree.Root,
         "tests/Workers/NativeWorker/bin",
         new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name,
-        "net10.0/NativeWorker"
+        "net11.0/NativeWorker"
     );
 
     /// <summary>As the solution builds it: it uses reflection, and not its JSON context.</summary>

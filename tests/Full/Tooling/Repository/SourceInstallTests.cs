@@ -126,7 +126,7 @@ public sealed class SourceInstallTests(SourceInstallTests.Submodule repository)
                 """
                 <Project>
                   <PropertyGroup>
-                    <TargetFramework>net10.0</TargetFramework>
+                    <TargetFramework>net11.0</TargetFramework>
                     <ImplicitUsings>enable</ImplicitUsings>
                     <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
                     <Version>9.0.0</Version>
@@ -142,7 +142,7 @@ public sealed class SourceInstallTests(SourceInstallTests.Submodule repository)
                 </Project>
                 """
             );
-            User.Write(this["global.json"], """{ "sdk": { "version": "10.0.100", "rollForward": "latestFeature" } }""");
+            User.Write(this["global.json"], """{ "sdk": { "version": "11.0.100", "rollForward": "latestFeature" } }""");
             await User.TypesAsync(
                 Tree.Root,
                 $"""

@@ -40,7 +40,7 @@ public sealed class StockTemplateTests(PackedPackages packages)
             "webapi",
             "Documented",
             "",
-            "Microsoft.Extensions.ApiDescription.Server/10.0.14"
+            "Microsoft.Extensions.ApiDescription.Server/11.0.1"
         );
         string output = await packages.RunAsync(folder, "dotnet", "build", "-v:n");
         Assert.Contains("seeded 1", output, StringComparison.Ordinal);
@@ -65,7 +65,7 @@ public sealed class StockTemplateTests(PackedPackages packages)
                 ((IHostApplicationBuilder)builder).ConfigureContainer(
                     new Autofac.Extensions.DependencyInjection.AutofacServiceProviderFactory());
             """;
-        string[] added = ["Serilog.AspNetCore/10.0.0", "Autofac.Extensions.DependencyInjection/11.0.2"];
+        string[] added = ["Serilog.AspNetCore/11.0.1", "Autofac.Extensions.DependencyInjection/12.0.0"];
         string folder = await CreateAsync(template, "Stock" + template, Setup, added);
         User.SeesNoWarning(await packages.RunAsync(folder, "dotnet", "build"));
         for (int run = 1; run <= 2; run++)
@@ -87,7 +87,7 @@ public sealed class StockTemplateTests(PackedPackages packages)
         Edit($"{name}.csproj", "</Project>", $"<ItemGroup>{string.Concat(references)}</ItemGroup>$0");
         // The templates' own versions change with the SDK.
         Edit($"{name}.csproj", "(?<=Grpc.AspNetCore. Version=.)[0-9.]+", "2.85.0");
-        Edit($"{name}.csproj", "(?<=AspNetCore.OpenApi. Version=.)[0-9.]+", "10.0.14");
+        Edit($"{name}.csproj", "(?<=AspNetCore.OpenApi. Version=.)[0-9.]+", "11.0.1");
         Edit(
             "Program.cs",
             @"var (\w+) = builder.Build\(\);",

@@ -28,14 +28,14 @@ public sealed class TestScriptTests : IDisposable
         "build true",
         "Unit -trait- Run=Long -trait- Run=Alone",
         "Slow -trait- Run=Long -trait- Run=Alone",
-        "Unit -trait- Run=Long -trait Run=Alone -parallel none"
+        "Unit -trait- Run=Long -trait Run=Alone -parallelMode none"
     )]
     [InlineData(
         "./test.sh --long",
         "build true",
         "Unit -trait- Run=Alone",
         "Slow -trait- Run=Alone",
-        "Unit -trait Run=Alone -parallel none"
+        "Unit -trait Run=Alone -parallelMode none"
     )]
     [InlineData(
         ".ci/run",
@@ -44,7 +44,7 @@ public sealed class TestScriptTests : IDisposable
         "build true",
         "Unit -trait- Run=Long -trait- Run=Alone -trait Run=Full -trait Run=Sampled",
         "Slow -trait- Run=Long -trait- Run=Alone",
-        "Unit -trait- Run=Long -trait Run=Alone -parallel none"
+        "Unit -trait- Run=Long -trait Run=Alone -parallelMode none"
     )]
     [InlineData("./test.sh slow", "build plain", "Slow -trait- Run=Long -trait- Run=Alone")]
     [InlineData("./test.sh Keys -class '*A'", "build plain", "Unit -namespace Unit.Keys -class *A")]
@@ -115,14 +115,14 @@ public sealed class TestScriptTests : IDisposable
     [Theory]
     [InlineData("--full", false)]
     [InlineData("--long", true)]
-    public async Task TestsOnNet11_RunOnlyInTheLongTier(string arguments, bool run)
+    public async Task TestsOfRuntimeAsync_RunOnlyInTheLongTier(string arguments, bool run)
     {
-        File.AppendAllText(tree["tests/budget.txt"], "Net11 0 0\n");
-        Fake("tests/Net11/run.sh", $"echo Net11 >>calls; {Passes}");
+        File.AppendAllText(tree["tests/budget.txt"], "RuntimeAsync 0 0\n");
+        Fake("tests/RuntimeAsync/run.sh", $"echo RuntimeAsync >>calls; {Passes}");
 
         await TypeAsync($"./test.sh {arguments}");
 
-        Assert.Equal(run, File.ReadLines(tree["calls"]).Contains("Net11"));
+        Assert.Equal(run, File.ReadLines(tree["calls"]).Contains("RuntimeAsync"));
     }
 
     [Fact]
@@ -196,7 +196,7 @@ public sealed class TestScriptTests : IDisposable
     private void Program(string tier, string name, string text)
     {
         User.Write(tree[$"tests/{tier}/{name}/{name}.Tests.csproj"], "");
-        Fake($"tests/{tier}/{name}/bin/Release/net10.0/{name}.Tests", $"shift 5; echo \"{name} $*\" >>calls; {text}");
+        Fake($"tests/{tier}/{name}/bin/Release/net11.0/{name}.Tests", $"shift 5; echo \"{name} $*\" >>calls; {text}");
     }
 
     private void Fake(string path, string text) => Script(path, $"#!/bin/sh\n{text}\n");

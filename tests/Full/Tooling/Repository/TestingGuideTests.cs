@@ -40,7 +40,7 @@ public sealed class TestingGuideTests(PackedPackages packages)
             dotnet add Shop package Paxtor --version {packages.Version} --no-restore
             dotnet add Shop.Tests reference Shop
             dotnet add Shop.Tests package Paxtor.Testing --version {packages.Version} --no-restore
-            dotnet add Shop.Tests package Microsoft.AspNetCore.Mvc.Testing --version 10.0.14 --no-restore
+            dotnet add Shop.Tests package Microsoft.AspNetCore.Mvc.Testing --version 11.0.1 --no-restore
             dotnet test Shop.Tests --blame-hang-timeout 3m --blame-hang-dump-type none
             """
         );

@@ -17,7 +17,7 @@ public sealed class TrimmingPublishTests(PackedPackages packages)
             $"""
             <Project Sdk="Microsoft.NET.Sdk.Web">
               <PropertyGroup>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <Nullable>enable</Nullable>
                 <UseSharedCompilation>false</UseSharedCompilation>
@@ -31,7 +31,7 @@ public sealed class TrimmingPublishTests(PackedPackages packages)
                 <Compile Include="{Tree.Root}/tests/Workers/NativeWorker/*.cs" />
                 <PackageReference Include="Paxtor.AspNetCore;Paxtor.Etcd" Version="{packages.Version}" />
                 <PackageReference Include="Paxtor.PostgreSql" Version="{packages.Version}" />
-                <PackageReference Include="Npgsql" Version="10.0.3" Condition="{newestNpgsql}" />
+                <PackageReference Include="Npgsql" Version="11.0.0" Condition="{newestNpgsql}" />
               </ItemGroup>
             </Project>
             """
