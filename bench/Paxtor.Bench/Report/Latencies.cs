@@ -47,7 +47,8 @@ internal sealed class Latencies
     }
 
     /// <summary>Returns the index of a quantile in sorted values, by the nearest-rank method.</summary>
-    public static long IndexOf(double share, long count) => Math.Max(0, (long)Math.Ceiling((decimal)share * count) - 1);
+    public static long IndexOf(double share, long count) =>
+        Math.Max(0, (long)Math.Ceiling(Math.Round((decimal)share, 15) * count) - 1);
 
     private static int ClassOf(long ticks)
     {

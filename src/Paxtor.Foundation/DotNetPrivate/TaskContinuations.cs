@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 
 namespace Paxtor.Foundation.DotNetPrivate;
@@ -24,26 +23,11 @@ internal static class TaskContinuations
     /// <summary>Returns what depends on a task or continuation: one object, a list of them, or null.</summary>
     public static object? After(object step) =>
         step is not Task task ? Linked(step)
-        : MustWait(task) ? Continuation?.GetValue(task) ?? LoopOf(task)
+        : MustWait(task) ? Continuation?.GetValue(task)
         : null;
 
     private static object? Linked(object step) =>
         Array.Find(Links, f => f?.DeclaringType!.IsInstanceOfType(step) == true)?.GetValue(step);
-
-    /// <summary>Finds the task of a <c>Parallel.ForEachAsync</c> from a worker, which nothing awaits.</summary>
-    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "Without the fields, the trail ends.")]
-    private static object? LoopOf(Task worker) =>
-        worker.GetType().GenericTypeArguments is [_, { DeclaringType.DeclaringType: { } owner }]
-        && owner.FullName == "System.Threading.Tasks.Parallel"
-        && worker.GetType().GetField("StateMachine")?.GetValue(worker) is { } locals
-            ? locals
-                .GetType()
-                .GetFields(Private | BindingFlags.Public)
-                .Select(f => f.GetValue(locals))
-                .OfType<TaskCompletionSource>()
-                .FirstOrDefault()
-                ?.Task
-            : null;
 
     /// <summary>
     /// Whether it is of a kind that only the previous step completes, unlike <c>WhenAny</c> and <c>WaitAsync</c>.

@@ -74,7 +74,8 @@ internal static partial class ConnectionText
                 : Split(clean, setting)
         )
         {
-            if (!keywords.ContainsKey(keyword) && NewerNpgsql.IsOptional(keyword, value))
+            bool isDispensable = NewerNpgsql.IsOptional(keyword, value) || NewerNpgsql.IsOfMultiplexing(keyword);
+            if (!keywords.ContainsKey(keyword) && isDispensable)
                 continue;
             if (!keywords.ContainsKey(keyword))
                 throw new PaxtorConfigurationException($"{setting} {DescribeUnknown(keyword, previous)}");
@@ -154,7 +155,7 @@ internal static partial class ConnectionText
         if (Array.Find(ForeignKeywords, k => k.Equals(keyword, StringComparison.OrdinalIgnoreCase)) is { } foreign)
             return $"has the keyword '{foreign}', which Npgsql does not know. Write it like {Example}.";
         if (NewerNpgsql.HasKeyword(keyword))
-            return $"has the keyword '{keyword}', which needs a newer Npgsql. Remove it, or add the package Npgsql 10.";
+            return $"has the keyword '{keyword}', which needs a newer Npgsql. Remove it, or add the package Npgsql 11.";
         string? meant = SettingNames.Nearest(keyword, CommonKeywords);
         string suggestion = meant is null ? "" : $" Did you mean '{meant}'?";
         if (IsSecret(previous))

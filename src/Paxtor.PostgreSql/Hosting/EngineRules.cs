@@ -86,7 +86,7 @@ internal static class EngineRules
     private static void CheckDataSource(EngineChoice choice, string subject)
     {
         NpgsqlConnectionStringBuilder keywords = choice.Database.Keywords;
-        if (keywords.Multiplexing)
+        if (NewerNpgsql.Multiplexes(keywords))
             throw new PaxtorConfigurationException(
                 $"{subject} uses Multiplexing, but Paxtor needs connections of its own. Turn it off, or give Paxtor "
                     + "a connection string instead."

@@ -83,7 +83,8 @@ internal sealed record EngineSettings(
         // The store asks for the primary, and Npgsql refuses this keyword for a single host.
         own.TargetSessionAttributes = null;
         own.Pooling = false;
-        own.Multiplexing = false;
+        if (NewerNpgsql.Multiplexes(own))
+            own[NewerNpgsql.Multiplexing] = false;
         own.Enlist = false;
         own.MaxAutoPrepare = 0;
         own.KeepAlive = 0;

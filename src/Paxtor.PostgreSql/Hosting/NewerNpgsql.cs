@@ -4,10 +4,13 @@ using Npgsql;
 
 namespace Paxtor.PostgreSql;
 
-/// <summary>Uses public features that came after Npgsql 8, if the application's version has them.</summary>
+/// <summary>Bridges what differs between Npgsql 8 and the application's version.</summary>
 internal static class NewerNpgsql
 {
     public const string Gss = "GSS Encryption Mode";
+
+    /// <summary>Npgsql 11 has neither this keyword nor its property.</summary>
+    public const string Multiplexing = "Multiplexing";
 
     private static readonly MethodInfo? Tracing = typeof(NpgsqlSlimDataSourceBuilder).GetMethod("ConfigureTracing");
 
@@ -17,6 +20,13 @@ internal static class NewerNpgsql
     /// <summary>Whether a newer keyword allows what a version without it does.</summary>
     public static bool IsOptional(string keyword, string value) =>
         HasKeyword(keyword) && value.ToUpperInvariant() is "DISABLE" or "PREFER" or "POSTGRES";
+
+    /// <summary>Whether it is a keyword of multiplexing, which Paxtor's own connections never use.</summary>
+    public static bool IsOfMultiplexing(string keyword) =>
+        keyword.Replace(" ", "", StringComparison.Ordinal) is "multiplexing" or "writecoalescingbufferthresholdbytes";
+
+    public static bool Multiplexes(NpgsqlConnectionStringBuilder keywords) =>
+        keywords.TryGetValue(Multiplexing, out object? value) && value is true;
 
     public static bool NegotiatesDirectly(NpgsqlConnectionStringBuilder keywords) =>
         keywords.TryGetValue("SSL Negotiation", out object? value) && value.ToString() == "Direct";

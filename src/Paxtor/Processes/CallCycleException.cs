@@ -8,8 +8,8 @@ namespace Paxtor;
 /// <para>As the inner exception of a <see cref="TimeoutException"/>, it names a cycle that could not be proven before
 /// the timeout. That call may still be handled.</para>
 /// <para>A proven cycle of up to 64 actors fails after about 0.1 s. The proof follows <c>await</c>, <c>Task.Run</c>,
-/// <c>WhenAll</c>, <c>ContinueWith</c> and, on .NET 10, <c>Parallel.ForEachAsync</c>, but not <c>WhenAny</c>,
-/// <c>WaitAsync</c>, waits for a lock, or code compiled for runtime async.</para>
+/// <c>WhenAll</c> and <c>ContinueWith</c>, but not <c>WhenAny</c>, <c>WaitAsync</c>, <c>Parallel.ForEachAsync</c>,
+/// waits for a lock, or code compiled for runtime async.</para>
 /// </remarks>
 /// <param name="message">The actors of the cycle, and the remedy.</param>
 public sealed class CallCycleException(string message) : ProcessException(message)

@@ -24,6 +24,7 @@ outbox=$work/sources/src/Paxtor.EntityFrameworkCore
 if [ -e "$built/Paxtor.JobQueues.dll" ]; then
     mkdir "$work/sources"
     git -C ../../../.. archive "$release" | tar -x -C "$work/sources"
+    rm -f "$work/sources/global.json"
     dotnet build "$outbox" -c Release -v q -clp:NoSummary -o "$outbox/bin" \
         -p:RunAnalyzers=false -p:NuGetAudit=false -p:TreatWarningsAsErrors=false
 fi

@@ -18,7 +18,7 @@ public sealed class NpgsqlVersionTests(PostgreSqlServer server)
 
     [Fact]
     public void TheProgram_HasItsVersion() =>
-        Assert.Equal(IsOldest ? 8 : 10, typeof(NpgsqlConnection).Assembly.GetName().Version!.Major);
+        Assert.Equal(IsOldest ? 8 : 11, typeof(NpgsqlConnection).Assembly.GetName().Version!.Major);
 
     /// <summary>The packages are compiled against the oldest, and a later major version may remove a member.</summary>
     [Theory]
@@ -86,6 +86,16 @@ public sealed class NpgsqlVersionTests(PostgreSqlServer server)
             Assert.Contains("newer Npgsql", Assert.IsType<PaxtorConfigurationException>(error).Message);
         else
             Assert.Null(error);
+    }
+
+    [Theory]
+    [InlineData(";Multiplexing=true")]
+    [InlineData(";MULTIPLEXING=false")]
+    [InlineData(";Multiplexing=true;Write Coalescing Buffer Threshold Bytes=500")]
+    public void KeywordsOfMultiplexing_AreAccepted_AndHaveNoEffect(string keywords)
+    {
+        using NpgsqlDataSource source = Read(keywords).Hosts[0]();
+        Assert.DoesNotContain("Multiplexing=True", source.ConnectionString);
     }
 
     private static EngineSettings Read(string keyword) =>

@@ -179,9 +179,10 @@ public sealed class SourcesTests
         Assert.Contains("UsePaxtorPostgreSql()", Builder((key, Shop)).AddPaxtor().Error());
 
     [Theory]
-    [InlineData("Multiplexing=true", "uses Multiplexing")]
     [InlineData("Maximum Pool Size=2", "keeps 3 connections")]
-#if !OLDEST
+#if OLDEST
+    [InlineData("Multiplexing=true", "uses Multiplexing")]
+#else
     [InlineData("Host=127.0.0.1,127.0.0.2;Target Session Attributes=prefer-standby", "only the primary")]
 #endif
     public void DataSource_ThatCannotWork_IsRefused(string keywords, string remedy)

@@ -8,7 +8,7 @@ public sealed class CycleTests
         get
         {
             TheoryData<bool, string> data = [];
-            foreach (string how in (string[])["returned", "task", "all", "run", "continue", "later", "endless", "each"])
+            foreach (string how in (string[])["returned", "task", "all", "run", "continue", "later", "endless"])
             {
                 data.Add(false, how);
                 data.Add(true, how);
@@ -22,7 +22,6 @@ public sealed class CycleTests
     [MemberData(nameof(Awaits))]
     public async Task AnAwaitedCallBack_FailsWithTheCycle_AndIsNotHandled(bool isSpread, string how)
     {
-        Assert.SkipWhen(how == "each" && Environment.Version.Major > 10, "Parallel.ForEachAsync is runtime-async.");
         await using Shop shop = await Shop.StartAsync(isSpread);
         int handled = 0;
         int back = shop.Step(_ => new($"{++handled}"));
@@ -305,17 +304,10 @@ public sealed class CycleTests
             "run" => new(Task.Run(() => cart.RunTaskAsync(step))),
             "continue" => new(cart.RunTaskAsync(step).ContinueWith(static t => t, TaskScheduler.Default).Unwrap()),
             "later" => LaterAsync(),
-            "each" => EachAsync(),
             _ => cart.RunAsync(step),
         };
 
         async ValueTask<string> AllAsync() => (await Task.WhenAll(cart.RunTaskAsync(step), cart.RunTaskAsync(step)))[0];
-
-        async ValueTask<string> EachAsync()
-        {
-            await Parallel.ForEachAsync([step], async (s, token) => await cart.RunTaskAsync(s, token));
-            return "";
-        }
 
         async ValueTask<string> LaterAsync()
         {
