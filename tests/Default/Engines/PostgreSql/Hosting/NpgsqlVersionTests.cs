@@ -48,7 +48,7 @@ public sealed class NpgsqlVersionTests(PostgreSqlServer server)
             ShouldListenTo = static source => source.Name == "Npgsql",
             // The oldest needs a sampler that follows the parent, as OpenTelemetry's default does.
             Sample = static (ref span) =>
-                IsOldest && span.Parent != default && span.Parent.TraceFlags == ActivityTraceFlags.None
+                IsOldest && span.Parent != default && !span.Parent.TraceFlags.HasFlag(ActivityTraceFlags.Recorded)
                     ? ActivitySamplingResult.None
                     : ActivitySamplingResult.AllDataAndRecorded,
             ActivityStopped = spans.Enqueue,
