@@ -7,8 +7,8 @@ COPY . .
 RUN dotnet publish src/Paxtor.Cli -c Release -p:RestoreLockedMode=true -o /image/opt/paxtor
 RUN mkdir -p /image/usr/local/bin && ln -s ../../../opt/paxtor/Paxtor.Cli /image/usr/local/bin/paxtor
 
-# Only "paxtor dashboard" needs ASP.NET Core. Without it, the image runtime:11.0-noble-chiseled is enough.
-FROM mcr.microsoft.com/dotnet/aspnet:11.0-noble-chiseled
+# Only "paxtor dashboard" needs ASP.NET Core. Without it, the image runtime:11.0-resolute-chiseled is enough.
+FROM mcr.microsoft.com/dotnet/aspnet:11.0-resolute-chiseled
 COPY --from=build /image /
 USER $APP_UID
 ENTRYPOINT ["paxtor"]

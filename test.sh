@@ -102,11 +102,10 @@ for name in "${names[@]}"; do
 done
 
 command -v dotnet >/dev/null 2>&1 || stop "The .NET SDK 11 is needed: https://dotnet.microsoft.com/download"
-# The build of the Aspire sample needs the SDK's dnx, which is not on the PATH where only dotnet is linked into it.
-command -v dnx >/dev/null || PATH=$PATH:$(dirname "$(readlink -f "$(command -v dotnet)")")
 # Debian's own Node.js is too old, so it is not among the packages below.
-if [[ " ${chosen[*]} " =~ \ (Applications|Lint)\  ]] && ! command -v npm >/dev/null; then
-    stop "The tests of Applications and Lint need Node.js 26: https://nodejs.org/en/download"
+if [[ " ${chosen[*]} " =~ \ (Applications|Lint)\  || "$tier ${chosen[*]} " == long*" Tooling "* ]]; then
+    node=$(node --version 2>/dev/null | grep -oE '^v[0-9]+') || node=v0
+    [ "${node#v}" -ge 26 ] || stop "These tests need Node.js 26 or later: https://nodejs.org/en/download"
 fi
 
 # missing: the packages that the chosen tests need and this machine lacks.

@@ -13,7 +13,7 @@ if ! commit=$(git rev-parse --verify --quiet "$release^{commit}"); then
     exit 1
 fi
 
-built=$PWD/artifacts/releases/$commit
+built=$PWD/artifacts/releases/$commit-net11
 if [ ! -d "$built" ]; then
     mkdir -p artifacts/releases
     # The sources stay outside of this tree, whose checks would otherwise read them.
@@ -33,7 +33,7 @@ if [ ! -d "$built" ]; then
     # Without the audit: a vulnerability that is found later must not fail the build of a release. Without build
     # servers: they would keep the output of this script open.
     dotnet build "$sources/release.slnf" -c Release -v q -clp:NoSummary --disable-build-servers \
-        -p:RunAnalyzers=false -p:NuGetAudit=false -p:TreatWarningsAsErrors=false -p:RollForward=Major >&2
+        -p:RunAnalyzers=false -p:NuGetAudit=false -p:TreatWarningsAsErrors=false -p:RollForward=LatestMajor >&2
     for project in "${projects[@]}"; do cp -R "$sources/${project%/*}"/bin/Release/*/. "$draft"; done
     # From the fourth release on, one program holds all workers.
     if [ ! -e "$draft/LockWorker" ]; then

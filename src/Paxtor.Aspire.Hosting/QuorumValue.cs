@@ -23,7 +23,7 @@ internal sealed class QuorumValue(string resource) : IValueProvider, IManifestEx
         context.Caller is { } caller && caller.IsContainer()
             ? throw new DistributedApplicationException(
                 $"The container '{caller.Name}' cannot join the Paxtor cluster '{resource}', whose nodes call each "
-                    + "other on the host's loopback address. Run it with AddProject or AddExecutable, or run the "
+                    + "other on the host's loopback address. Run it as a project or executable, or run the "
                     + "voters in containers too and pass their connection string with AddConnectionString."
             )
             : GetValueAsync(cancellationToken);

@@ -12,7 +12,7 @@ fi
 # The other programs test internals, or need a browser, the compiler or Aspire.
 folders=(tests/Default/{Cli,Engines,FSharp,Integrations,Paxtor,Pool,Simulator})
 
-archive=$PWD/artifacts/releases/$commit-tests-$(cksum <<<"${folders[*]}" | cut -d ' ' -f 1).tar
+archive=$PWD/artifacts/releases/$commit-net11-tests-$(cksum <<<"${folders[*]}" | cut -d ' ' -f 1).tar
 if [ ! -f "$archive" ]; then
     mkdir -p artifacts/releases
     sources=$(mktemp -d)
@@ -24,7 +24,7 @@ if [ ! -f "$archive" ]; then
     echo "{ \"solution\": { \"path\": \"Paxtor.slnx\", \"projects\": [ ${list%,} ] } }" >release.slnf
     # tests/build-release.sh explains the options, and why global.json goes.
     dotnet build release.slnf -c Release -v q -nologo -clp:NoSummary --disable-build-servers \
-        -p:RunAnalyzers=false -p:NuGetAudit=false -p:TreatWarningsAsErrors=false -p:RollForward=Major >&2
+        -p:RunAnalyzers=false -p:NuGetAudit=false -p:TreatWarningsAsErrors=false -p:RollForward=LatestMajor >&2
     tar -cf "$archive.$$" --exclude=obj --exclude='./src/*/bin' .
     mv "$archive.$$" "$archive"
 fi

@@ -25,7 +25,7 @@ internal static class AspNetCore
     /// <exception cref="PaxtorConfigurationException">ASP.NET Core is not installed.</exception>
     public static async Task<int> RunAgainAsync()
     {
-        // dotnet/shared/Microsoft.NETCore.App/10.0.0/
+        // dotnet/shared/Microsoft.NETCore.App/11.0.0/
         string root = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", ".."));
         string host = Path.Combine(root, OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet");
         if (!File.Exists(host) || !Directory.Exists(Path.Combine(root, "shared", Framework)))

@@ -150,7 +150,7 @@ internal sealed class HandshakeAttempt(Socket socket, TlsPolicy policy) : IDispo
             TlsPolicy.Check(tls);
             stream = tls;
         }
-        // From .NET 11 on, a dialer rejects the listener's certificate before it shows its own.
+        // A dialer on .NET 11 rejects the listener's certificate before it shows its own.
         catch (AuthenticationException e) when (isNegotiating && !(isListener && raw.HandshakeBytesSent > AlertBytes))
         {
             throw policy.Explain(e);

@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 namespace Platforms;
 
 /// <summary>
-/// .NET 10 runs on musl 1.2.3 and glibc 2.27. A function that they lack fails only at its first call, so these tests
+/// .NET 11 runs on musl 1.2.3 and glibc 2.27. A function that they lack fails only at its first call, so these tests
 /// look up each import of src in the C libraries of this machine.
 /// </summary>
 public sealed partial class NativeImportTests

@@ -73,6 +73,11 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, ComputedPrope
                 WalkInner(info.KeyType, plain, path);
                 WalkInner(info.ElementType, plain, path);
                 break;
+            case JsonTypeInfoKind.Union:
+                throw new ContractException(
+                    $"{path}: it is a union, whose JSON does not say which case it holds. Use an abstract record with "
+                        + "[JsonDerivedType], or register a converter for it."
+                );
             case JsonTypeInfoKind.Object when plain.Namespace == nameof(Paxtor):
                 WalkOwn(info, plain, path);
                 break;
