@@ -177,8 +177,11 @@ public sealed class QueueUpgradeTests : IAsyncDisposable
         string copy = Directory.CreateDirectory(folder["old"]).FullName;
         foreach (string file in Directory.GetFiles(built))
             File.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
-        string worker = Path.Combine(Tree.OutputOf("tests/Workers/TestWorker"), "TestWorker.dll");
-        File.Copy(worker, Path.Combine(copy, "TestWorker.dll"), overwrite: true);
+        // The worker is compiled against today's generic host, which may be newer than the release's.
+        string today = Tree.OutputOf("tests/Workers/TestWorker");
+        string[] host = Directory.GetFiles(today, "Microsoft.Extensions.*.dll");
+        foreach (string file in host.Append(Path.Combine(today, "TestWorker.dll")))
+            File.Copy(file, Path.Combine(copy, Path.GetFileName(file)), overwrite: true);
         return Path.Combine(copy, "TestWorker");
     }
 

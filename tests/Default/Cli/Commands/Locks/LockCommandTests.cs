@@ -68,8 +68,9 @@ public sealed class LockCommandTests(LocalQuorum quorum) : IClassFixture<LocalQu
         Assert.Contains("holder@127.0.0.1", errors, StringComparison.Ordinal);
     }
 
+    /// <summary>The command has 2 s to reach the quorum, which the load of other tests can prevent.</summary>
     [Fact]
-    [Trait("Run", "Full")]
+    [Trait("Run", "Alone")]
     public async Task Timeout_WhileHeld_EndsWith75_EvenIfItPassesWhileConnecting()
     {
         await using ChildProcess holder = await HoldAsync("slow");

@@ -20,7 +20,8 @@ public sealed class SystemdWitnessTests(ContainerImage image)
     [InlineData("KillSignal=SIGINT\nSendSIGHUP=yes", ":", "stop", true)]
     [InlineData("KillSignal=SIGUSR2", ":", "stop", true)]
     [InlineData(Watchdog, Hang, null, true)]
-    [InlineData("TimeoutStopSec=100ms", "trap '' TERM", "stop", false)]
+    // The first child ends with SIGTERM. The second inherits the trap, and so lasts until SIGKILL.
+    [InlineData("TimeoutStopSec=100ms", "trap '' TERM; " + WatchedShell.StartChild, "stop", false)]
     [InlineData("", ":", "kill --signal=KILL", false)]
     [InlineData("", ":", "kill --signal=KILL --kill-who=main", true)]
     [InlineData("KillMode=mixed", Crash, null, false)]
@@ -39,7 +40,7 @@ public sealed class SystemdWitnessTests(ContainerImage image)
         await systemd.StartServiceAsync($"ExecStart={string.Join(' ', node.Command)}\n{settings}");
         await node.UntilWatchedAsync();
         // Without a child, the witness is sometimes faster than systemd's SIGKILL.
-        await node.RunAsync(node.StartChild);
+        await node.RunAsync(WatchedShell.StartChild);
         await node.RunAsync(command);
         if (control is not null)
             await systemd.ControlAsync(control);

@@ -18,6 +18,7 @@ internal sealed class WatchedShell : IDisposable
             folder["node.sh"],
             $"""
             ulimit -c 0
+            mark={Mark}
             # Otherwise the witness would inherit that SIGINT and SIGQUIT are ignored.
             set -m
             script=$(cat '{Tree.Root}/src/Paxtor/Sessions/Witness/witness.sh')
@@ -33,7 +34,7 @@ internal sealed class WatchedShell : IDisposable
     public string[] Command => ["/bin/bash", folder["node.sh"]];
 
     /// <summary>A command that starts a child process, for which the witness waits.</summary>
-    public string StartChild => $"PAXTOR_STARTED_BY={Mark} sleep 3000 6>&- &";
+    public const string StartChild = "PAXTOR_STARTED_BY=$mark sleep 3000 6>&- &";
 
     /// <summary>The same with a child that exits once the shell has been reaped.</summary>
     public string StartShortChild =>
