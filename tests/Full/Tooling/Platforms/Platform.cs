@@ -171,7 +171,12 @@ public abstract class Musl(string suite) : Platform("linux-musl-x64")
         );
         Assert.True(code == 0, errors);
         foreach (string program in Programs.All)
+        {
             Programs.Patch($"{Published}/{program}", "/lib/ld-musl-x86_64.so.1", Loader);
+            // OpenSSL sees the shim only if the launcher loads it, here through libstdc++. The loader is the C library.
+            Programs.Patch($"{Published}/{program}", "libc.musl-x86_64.so.1", "libstdc++.so.6");
+        }
+
         Variables["LD_LIBRARY_PATH"] = libraries;
         Variables["DOTNET_SYSTEM_GLOBALIZATION_INVARIANT"] = "1";
     }
