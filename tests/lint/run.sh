@@ -43,7 +43,8 @@ check() {
 # node_tool NAME ARGUMENT...: runs a tool in the version of package-lock.json.
 node_tool() {
     if [ ! $here/node_modules/.package-lock.json -nt $here/package-lock.json ]; then
-        npm ci --prefix $here --engine-strict --ignore-scripts --no-audit --no-fund --loglevel error >/dev/null || return
+        npm ci --prefix $here --engine-strict --ignore-scripts --no-audit --no-fund --loglevel error \
+            >/dev/null || return
     fi
     "$here/node_modules/.bin/$1" "${@:2}"
 }
