@@ -1,6 +1,6 @@
 namespace Paxtor.Processes;
 
-/// <summary>Handles the messages that a process has not run when it ends. In its last turn.</summary>
+/// <summary>Joins, splits and rejects lists of messages that a process has not run, mostly when it ends.</summary>
 internal static class UnservedMessages
 {
     /// <summary>Joins two lists of messages.</summary>
