@@ -58,6 +58,9 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
 
     public PaxtorNode Node { get; }
 
+    /// <summary>Whether the node was added with a name, which is the key of its services.</summary>
+    public bool IsNamed { get; init; }
+
     /// <summary>
     /// Returns the locks for a service: those of the process for which the service is made, if it runs in this cluster,
     /// or else the node's.
@@ -195,7 +198,16 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
         }
     }
 
-    private bool IsOf([NotNullWhen(true)] ProcessCell? process) => process?.Runtime.Cluster == settings.Cluster;
+    private bool IsOf([NotNullWhen(true)] ProcessCell? process)
+    {
+        // Two clusters often have the default name, so the name does not identify a node. Its declarations do, and
+        // unlike Node.Runtime, they exist while the node starts.
+        if (IsNamed)
+            return ReferenceEquals(process?.Runtime.Declarations, settings.Declarations);
+
+        // A request without a key names no cluster, and existing applications rely on getting the actor's locks here.
+        return process?.Runtime.Cluster == settings.Cluster;
+    }
 
     [LoggerMessage(
         EventId = 206,

@@ -196,7 +196,10 @@ public static class PaxtorServiceCollectionExtensions
             if (!options.HealthChecks)
                 NodeHealth.RemoveChecks(s, name);
             ILoggerFactory loggers = s.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance;
-            return new HostedNode(options, section, s.GetService<IHostEnvironment>(), loggers, s);
+            return new HostedNode(options, section, s.GetService<IHostEnvironment>(), loggers, s)
+            {
+                IsNamed = key is not null,
+            };
         });
         services.AddSingleton<IHostedService>(s => new NodeLifetime(Hosted(s)));
         RegistrationCheck.Add(services);

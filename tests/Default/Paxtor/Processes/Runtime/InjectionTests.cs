@@ -66,6 +66,44 @@ public sealed class InjectionTests
         await host.StopAsync();
     }
 
+    [Theory]
+    [InlineData("eu")]
+    [InlineData("paxtor")]
+    public async Task KeyedServicesOfAnActor_BelongToTheNamedNode_WhateverItsClusterIsCalled(string clusterName)
+    {
+        using IHost host = await StartTwoClustersAsync(clusterName);
+        PaxtorNode home = host.Services.GetRequiredService<PaxtorNode>();
+        PaxtorNode europe = host.Services.GetRequiredKeyedService<PaxtorNode>("eu");
+        Pid pid = await home.Processes.StartAsync(ProcessSpec.For<Envoy>()).WaitAsync(Wait.Limit);
+        IEnvoy envoy = home.Processes.Get<IEnvoy>(pid);
+
+        await envoy.HoldAsync("k");
+        Assert.Null(await home.Locks.WhereIsAsync("k"));
+        Assert.NotNull(await europe.Locks.WhereIsAsync("k"));
+        Assert.Equal("eu@localhost", (await envoy.StartChildAsync()).Node);
+
+        // In the named cluster itself, the actor owns the lock.
+        Pid native = await europe.Processes.StartAsync(ProcessSpec.For<Envoy>()).WaitAsync(Wait.Limit);
+        await europe.Processes.Get<IEnvoy>(native).HoldAsync("own");
+        Assert.Equal(native, await europe.Locks.WhereIsAsync("own"));
+        await host.StopAsync();
+    }
+
+    [Theory]
+    [InlineData("eu", false)]
+    [InlineData("paxtor", true)]
+    public async Task UnkeyedLocksOfANamedClustersService_AreTheActors_OnlyIfBothClustersHaveOneName(
+        string clusterName,
+        bool areTheActors
+    )
+    {
+        using IHost host = await StartTwoClustersAsync(clusterName);
+        IProcesses europe = host.Services.GetRequiredKeyedService<IProcesses>("eu");
+        Pid pid = await europe.StartAsync(ProcessSpec.For<Teller>()).WaitAsync(Wait.Limit);
+        Assert.Equal(areTheActors, $"{pid}" == await europe.Get<IClerk>(pid).OwnersAsync("k"));
+        await host.StopAsync();
+    }
+
     /// <summary>The scoped probe stands for a container that builds a singleton's dependencies in a scope.</summary>
     [Fact]
     public async Task ContainerThatShowsTheScopeToSingletons_GivesServicesTheLocksOfTheNode()
@@ -80,6 +118,40 @@ public sealed class InjectionTests
         Assert.NotEqual($"{pid}", await processes.Get<IClerk>(pid).OwnersAsync("k"));
         await host.StopAsync();
     }
+
+    /// <summary>Starts the unnamed node and the node "eu", each in a cluster of its own.</summary>
+    private static async Task<IHost> StartTwoClustersAsync(string clusterName)
+    {
+        HostApplicationBuilder builder = TestHost.Builder([.. TestHost.InMemory(), .. TestHost.InMemory("Paxtor:eu")]);
+        builder.Configuration["Paxtor:eu:Name"] = "eu@localhost";
+        builder.Configuration["Paxtor:eu:Cluster"] = clusterName;
+        builder.AddPaxtor().AddPaxtor("eu");
+        builder.Services.AddProcess<Envoy>().AddProcess<Envoy>(cluster: "eu");
+        builder.Services.AddProcess<Teller>(cluster: "eu").AddScoped<Ledger>();
+        IHost host = builder.Build();
+        await host.StartAsync();
+        return host;
+    }
+}
+
+[ProcessContract("envoy")]
+public interface IEnvoy
+{
+    Task HoldAsync(string key);
+
+    Task<Pid> StartChildAsync();
+}
+
+/// <summary>An actor that asks for the services of the node "eu".</summary>
+[Process("envoy")]
+public sealed class Envoy([FromKeyedServices("eu")] ILocks locks, [FromKeyedServices("eu")] IProcesses processes)
+    : IEnvoy
+{
+    private readonly List<LockHandle> held = [];
+
+    public async Task HoldAsync(string key) => held.Add(await locks.AcquireAsync(key, Wait.Limit));
+
+    public Task<Pid> StartChildAsync() => processes.StartAsync(ProcessSpec.For<Envoy>());
 }
 
 [Process("teller")]
