@@ -126,7 +126,7 @@ public sealed class InjectionTests
         builder.Configuration["Paxtor:eu:Name"] = "eu@localhost";
         builder.Configuration["Paxtor:eu:Cluster"] = clusterName;
         builder.AddPaxtor().AddPaxtor("eu");
-        builder.Services.AddProcess<Envoy>().AddProcess<Envoy>(cluster: "eu");
+        builder.Services.AddProcess<Envoy>().AddProcess<Envoy>(cluster: "eu").AddScoped<Embassy>();
         builder.Services.AddProcess<Teller>(cluster: "eu").AddScoped<Ledger>();
         IHost host = builder.Build();
         await host.StartAsync();
@@ -142,16 +142,20 @@ public interface IEnvoy
     Task<Pid> StartChildAsync();
 }
 
-/// <summary>An actor that asks for the services of the node "eu".</summary>
+/// <summary>An actor that asks for the services of the node "eu", itself and through a service.</summary>
 [Process("envoy")]
-public sealed class Envoy([FromKeyedServices("eu")] ILocks locks, [FromKeyedServices("eu")] IProcesses processes)
-    : IEnvoy
+public sealed class Envoy([FromKeyedServices("eu")] ILocks locks, Embassy embassy) : IEnvoy
 {
     private readonly List<LockHandle> held = [];
 
     public async Task HoldAsync(string key) => held.Add(await locks.AcquireAsync(key, Wait.Limit));
 
-    public Task<Pid> StartChildAsync() => processes.StartAsync(ProcessSpec.For<Envoy>());
+    public Task<Pid> StartChildAsync() => embassy.Processes.StartAsync(ProcessSpec.For<Envoy>());
+}
+
+public sealed class Embassy([FromKeyedServices("eu")] IProcesses processes)
+{
+    public IProcesses Processes => processes;
 }
 
 [Process("teller")]
