@@ -10,10 +10,10 @@ namespace Paxtor.JobQueues;
 /// </remarks>
 public interface IJobQueues
 {
-    /// <summary>Returns the queues that have been used, by name.</summary>
+    /// <summary>Returns all queues, by name. A queue exists once it has had workers or jobs.</summary>
     Task<IReadOnlyList<JobQueueInfo>> ListAsync(CancellationToken cancellationToken = default);
 
-    /// <summary>Returns a queue, or null if it has never been used.</summary>
+    /// <summary>Returns a queue, or null if there is no such queue.</summary>
     Task<JobQueueInfo?> GetAsync(string queue, CancellationToken cancellationToken = default);
 
     /// <summary>Lists the jobs in one state, the earliest first. Running jobs are grouped by node.</summary>
