@@ -62,8 +62,9 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
     public bool IsNamed { get; init; }
 
     /// <summary>
-    /// Returns the locks for a service: those of the process for which the service is made, if it runs in this cluster,
-    /// or else the node's.
+    /// Returns the locks for a service: those of the process for which the service is made, if that process belongs
+    /// here, or else the node's. A process belongs to a named node if it runs on that node, and to the unnamed node if
+    /// its cluster has the same name.
     /// </summary>
     public ILocks LocksFor(ProcessCell? process) => IsOf(process) ? process.Locks : Node.Early.Locks;
 
