@@ -46,6 +46,9 @@ internal sealed class QuorumDemo(DemoStage stage) : CountingAct(stage)
         Quorum.Restart(victim);
         long at = await SettleAsync(MachineClock.Micros).ConfigureAwait(false);
         Narrator.Blow(at, $"{victim} lost its disk and restarted with an empty one");
+
+        // The leader refuses the command for as long as it has the killed process's connection.
+        await UntilWillingAsync(observer, [victim]).ConfigureAwait(false);
         await CommandAsync(["replace", Short(victim)], leader).ConfigureAwait(false);
     }
 
