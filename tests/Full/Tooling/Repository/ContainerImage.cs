@@ -79,6 +79,9 @@ public sealed partial class ContainerImage : IAsyncLifetime, ICollectionFixture<
         start.Environment.Clear();
         start.Environment["PATH"] = "/usr/sbin:/usr/bin:/sbin:/bin";
         start.Environment["HOME"] = "/home/app"; // The runtime of the container takes it from the image's passwd.
+
+        // Like every command that a test starts, it waits longer for an answer, since the machine may be busy.
+        start.Environment["PAXTOR_REQUEST_TIMEOUT"] = $"{TestOptions.RequestTimeout.TotalSeconds}";
         foreach ((string name, string value) in environment ?? new Dictionary<string, string>())
             start.Environment[name] = value;
     }
