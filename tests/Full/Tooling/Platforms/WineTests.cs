@@ -1,5 +1,7 @@
 namespace Platforms;
 
+/// <summary>These run alone: under Wine, starting processes is so slow that a busy machine exceeds the limit.</summary>
+[Trait("Run", "Alone")]
 public sealed class WineTests(Wine platform) : PlatformTests(platform), IClassFixture<Wine>
 {
     [Fact]
@@ -78,7 +80,6 @@ public sealed class WineTests(Wine platform) : PlatformTests(platform), IClassFi
     }
 
     [Fact]
-    [Trait("Run", "Alone")]
     public async Task Demo_RunsThePool_AndPasses()
     {
         (int code, string text) = await Platform.RunAsync(Here, Programs.Command, "demo");
