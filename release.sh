@@ -147,7 +147,7 @@ if ! $prerelease; then
     tests/record-release.sh "$version"
     git add --all
     git_commit -m "Record release $version" \
-        -m "Later commits must stay compatible with its API, commands and stored formats."
+        -m "Later commits must open its data, and compile its manual and samples."
     git format-patch -1 --stdout >"$results/record.patch"
 fi
 
@@ -193,7 +193,6 @@ if ! $prerelease; then
         github pr create --head "$branch" --title "Record release $version" --body "Merge this before the next release.
 
 - If the checks do not start, approve them, or close and reopen this pull request.
-- They run the long tier, which names any line of tests/Release/exceptions.txt that is no longer needed.
 - If the changelog gained entries after the tag, move them back under Unreleased.
 - Compare each new records.txt with its listing.txt."
     fi

@@ -5,7 +5,6 @@
 #   ./test.sh                              the default tier; needs PostgreSQL and etcd
 #   ./test.sh --full                       also more faults, browser, ssh, shells, packing, samples, analyzers and lint
 #   ./test.sh --long                       also deliberate bugs, Kubernetes, platforms, other servers, upgrades, seeds
-#   ./test.sh --long Release               only the last release's tests, against today's build
 #   ./test.sh --long RuntimeAsync          only the actor tests, compiled for runtime async
 #   ./test.sh --rest                       only what --full adds to the default tier
 #   ./test.sh Pool Raft                    programs of tests/Default and tests/Full, or folders in them
@@ -58,10 +57,10 @@ by_name=
 
 # The programs, in the order of the budget. Bugs, Format, Lint and RuntimeAsync are scripts, and have no project.
 names=()
-declare -A project=([Bugs]='' [Format]='' [Lint]='' [RuntimeAsync]='' [Release]=tests/Release/Release.csproj) budget=()
+declare -A project=([Bugs]='' [Format]='' [Lint]='' [RuntimeAsync]='') budget=()
 while read -r name default rest; do
     [[ $name == [A-Z]* ]] || continue
-    [[ ! $name =~ ^(RuntimeAsync|Release)$ || $tier == long || ${#wanted[@]} -gt 0 ]] || continue
+    [[ $name != RuntimeAsync || $tier == long || ${#wanted[@]} -gt 0 ]] || continue
     names+=("$name")
     case $tier in
         default) budget[$name]=$default ;;
@@ -217,7 +216,6 @@ start() {
         Lint) command=(tests/lint/run.sh) ;;
         Format) command=(format) ;;
         RuntimeAsync) command=(tests/RuntimeAsync/run.sh "${options[@]}") ;;
-        Release) command=(tests/Release/run.sh "${options[@]}") ;;
         *)
             file=${file%/*}/bin/Release/net11.0/$(basename "${file%.*}")
             command=("$file" -noColor -noLogo -diagnostics -longRunning 150 "${filters[@]}" "${options[@]}")
@@ -226,7 +224,7 @@ start() {
     esac
     case $name in
         # Many processes that live for seconds. Optimizing their code again and again costs up to a third of it all.
-        Cli | Guards | Release) command=(env DOTNET_TC_CallCounting=0 "${command[@]}") ;;
+        Cli | Guards) command=(env DOTNET_TC_CallCounting=0 "${command[@]}") ;;
         # These only compute, and give way to tests with real deadlines. At 19 they would starve beside other work.
         Bugs | Simulator | Lint) command=(nice -n 5 "${command[@]}") ;;&
         # .NET optimizes no hot loop while new methods keep being called, as they are until the last test.
@@ -279,8 +277,6 @@ unset PaxtorStrict
 # One more than there are processors, since some of them only wait.
 for name in "${chosen[@]}"; do
     [ ${#running[@]} -le "$(nproc)" ] || finish
-    # It runs several programs itself.
-    while [ "$name" = Release ] && [ ${#running[@]} -gt 0 ]; do finish; done
     start "$name"
 done
 while [ ${#running[@]} -gt 0 ]; do finish; done

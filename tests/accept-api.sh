@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# Adds the new public types and members of each C# library to its PublicAPI.Unshipped.txt, as the compiler reports them
-# (RS0016). It removes no line, and fails if a listed member no longer exists (RS0017). Review the difference.
+# Updates the PublicAPI.Unshipped.txt of each C# library from the compiler's reports: adds the public types and members
+# that are new (RS0016), and removes those that no longer exist (RS0017). Review the difference.
 set -euo pipefail
 cd "$(dirname "$0")/.."
+export LC_ALL=C
 log=$(mktemp)
 trap 'rm -f "$log"' EXIT
 # A build that is up to date repeats no warnings.
@@ -10,11 +11,12 @@ touch src/*/PublicAPI.Unshipped.txt
 dotnet build Packages.slnf -c Release -v q -nologo -clp:NoSummary \
     -p:PaxtorStrict=true -p:TreatWarningsAsErrors=false >"$log" ||
     { grep error "$log"; exit 1; }
-sed -nE "s|.*warning RS0016: Symbol '(.*)' is not part of the declared public API .*\[(.*)/[^/]*\]$|\2\t\1|p" "$log" |
-    LC_ALL=C sort -u | while IFS=$'\t' read -r project line; do echo "$line" >>"$project/PublicAPI.Unshipped.txt"; done
+
+# reported RULE FOLDER: the symbols that the rule reports for the project in that folder.
+reported() { sed -nE "s|.*warning $1: Symbol '(.*)' is (not )?part of the declared .*/$2/[^/]*\]$|\1|p" "$log"; }
+
+for list in src/*/PublicAPI.Unshipped.txt; do
+    lines=$(sort -u "$list" <(reported RS0016 "${list%/*}") | grep -vxFf <(reported RS0017 "${list%/*}"))
+    echo "$lines" >"$list"
+done
 git --no-pager diff --stat -- 'src/*/PublicAPI.Unshipped.txt'
-if grep 'warning RS0017' "$log" | sort -u; then
-    echo "Restore each of these that is in PublicAPI.Shipped.txt. Delete the others from PublicAPI.Unshipped.txt."
-    touch src/*/PublicAPI.Unshipped.txt
-    exit 1
-fi

@@ -14,12 +14,8 @@ planned=$(sed -nE 's/.*<NextRelease>(.*)<.*/\1/p' src/Version.targets)
 next=$(printf '%s\n' "$planned" "${version%.*}.$((${version##*.} + 1))" | sort -V | tail -n 1)
 sed -i "s/<NextRelease>[^<]*/<NextRelease>$next/" src/Version.targets
 
-# These are differences from the previous release. Other lines describe tests that still exist.
-sed -i -E '/^(fails|loses) |^skip .*# Only this release/d' tests/Release/exceptions.txt
-
-tests/freeze-release.sh
 tests/Default/Guards/Formats/write-fixtures.sh "$commit"
 echo "$commit # $version" >>tests/releases.txt
 # The first run writes each missing records.txt, and fails for that reason.
 ./test.sh Guards -class '*.RecordTests' >/dev/null || true
-./test.sh Formats Api Surface --full
+./test.sh Formats --full

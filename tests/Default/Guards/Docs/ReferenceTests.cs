@@ -15,11 +15,7 @@ public sealed partial class ReferenceTests
     /// <summary>Variables by which Paxtor's processes talk to each other.</summary>
     private static readonly string[] InternalVariables = ["PAXTOR_STARTED_BY", "PAXTOR_WORKER", "PAXTOR_WORKER_OUTPUT"];
 
-    private static readonly string[] Recorded =
-    [
-        .. Tree.Read("tests/Default/Guards/Surface/released.txt").Split('\n'),
-        .. Tree.Read("tests/Default/Guards/Surface/added.txt").Split('\n'),
-    ];
+    private static readonly string[] Recorded = Tree.Read("tests/Default/Guards/Surface/surface.txt").Split('\n');
 
     [Fact]
     public void Settings_AreAllListed_WithTheirDefaults()

@@ -2,43 +2,40 @@ using Paxtor.Surface.Tests.Discovery;
 
 namespace Paxtor.Surface.Tests;
 
-/// <summary>What scripts and operators build on, outside the .NET API, may grow but never shrink.</summary>
+/// <summary>
+/// <c>surface.txt</c> lists what scripts and operators build on, outside the .NET API, so that a review sees each
+/// change. It has one item in each line, whose first word is the item's kind.
+/// </summary>
 [Collection(nameof(Tool))]
 public sealed class SurfaceTests
 {
+    private const string AcceptVariable = "PAXTOR_ACCEPT_SURFACE";
+
     [Fact]
     public async Task Surface_IsTheRecordedOne()
     {
         await using RunningCluster cluster = await RunningCluster.StartAsync();
-        string[] items =
+        SortedSet<string> items = new(StringComparer.Ordinal);
+        items.UnionWith(CommandSurface.Read());
+        items.UnionWith(SettingSurface.Read());
+        items.UnionWith(TelemetrySurface.Read());
+        items.UnionWith(await OutputSurface.ReadAsync(cluster));
+        items.UnionWith(await HttpSurface.ReadAsync(cluster));
+
+        string file = Path.Combine(Tree.Root, "tests/Default/Guards/Surface/surface.txt");
+        if (Environment.GetEnvironmentVariable(AcceptVariable) == "1")
+            File.WriteAllText(file, string.Join('\n', items) + '\n');
+
+        string[] recorded = File.ReadAllLines(file);
+        string[] changes =
         [
-            .. CommandSurface.Read(),
-            .. SettingSurface.Read(),
-            .. TelemetrySurface.Read(),
-            .. await OutputSurface.ReadAsync(cluster),
-            .. await HttpSurface.ReadAsync(cluster),
+            .. recorded.Except(items).Select(static item => $"removed: {item}"),
+            .. items.Except(recorded).Select(static item => $"added: {item}"),
         ];
-
-        RecordedSurface recorded = new(Path.Combine(Tree.Root, "tests/Default/Guards/Surface"));
-        if (Environment.GetEnvironmentVariable(RecordedSurface.AcceptVariable) == "1")
-            recorded.Add(items);
-        string difference = recorded.Compare(items);
-        Assert.True(difference.Length == 0, difference);
-    }
-
-    [Fact]
-    public void Accepting_RecordsNewItems_AndStillReportsRemovedOnes()
-    {
-        using TempFolder folder = new();
-        File.WriteAllText(folder["released.txt"], "option kept\r\noption removed\r\n");
-        File.WriteAllText(folder["added.txt"], "option withdrawn\n");
-        RecordedSurface recorded = new(folder.Path);
-        string[] items = ["option kept", "option added"];
-        Assert.EndsWith("./test.sh Surface\n  option added\n", recorded.Compare(items));
-
-        recorded.Add(items);
-
-        Assert.Equal("option added\noption withdrawn\n", File.ReadAllText(folder["added.txt"]));
-        Assert.EndsWith("deleted.\n  option removed\n  option withdrawn\n", recorded.Compare(items));
+        Assert.True(
+            changes.Length == 0,
+            "The surface has changed. If the manual shows a removed item, the changelog needs its upgrade step. To "
+                + $"record the changes, run: {AcceptVariable}=1 ./test.sh Surface\n{string.Join('\n', changes)}"
+        );
     }
 }

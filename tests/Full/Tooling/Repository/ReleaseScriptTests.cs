@@ -17,7 +17,6 @@ public sealed class ReleaseScriptTests : IAsyncLifetime
         "docker run",
         "helm package",
         "helm template",
-        "freeze-release.sh",
         "write-fixtures.sh",
         "test.sh Formats",
     ];
@@ -52,13 +51,8 @@ public sealed class ReleaseScriptTests : IAsyncLifetime
         User.Write(folder["clone/CHANGELOG.md"], "## Unreleased\n\n### Added\n\n- New.\n\n## 1.0.0\n\n- Old.\n");
         User.Write(folder["clone/src/Version.targets"], "<NextRelease>1.0.1</NextRelease>\n");
         User.Write(folder["clone/tests/releases.txt"], "");
-        User.Write(
-            folder["clone/tests/Release/exceptions.txt"],
-            "fails A # a\nskip B # b\nloses C # c\nskip D # Only this release: d\n"
-        );
         Fake("clone/test.sh");
         Fake("clone/tests/check-packages.sh");
-        Fake("clone/tests/freeze-release.sh");
         Fake("clone/tests/Default/Guards/Formats/write-fixtures.sh");
         Fake("bin/pg_virtualenv");
         Fake("bin/dotnet", "*--help) echo NUGET_API_KEY");
@@ -103,9 +97,6 @@ public sealed class ReleaseScriptTests : IAsyncLifetime
             +## 1.2.3
             -<NextRelease>1.0.1</NextRelease>
             +<NextRelease>1.2.4</NextRelease>
-            -fails A # a
-            -loses C # c
-            -skip D # Only this release: d
             +{(await TypeAsync("git rev-parse HEAD"))[..8]} # 1.2.3
 
             """,

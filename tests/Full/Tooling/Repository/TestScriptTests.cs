@@ -97,22 +97,6 @@ public sealed class TestScriptTests : IDisposable
     }
 
     [Theory]
-    [InlineData("")]
-    [InlineData("--full")]
-    [InlineData("--rest")]
-    [InlineData("--long", "Release")]
-    [InlineData("--long Release -program Cli", "Release -program Cli")]
-    public async Task TestsOfTheLastRelease_RunOnlyInTheLongTier(string arguments, params string[] calls)
-    {
-        File.AppendAllText(tree["tests/budget.txt"], "Release 0 0\n");
-        Fake("tests/Release/run.sh", $"echo Release $* >>calls; {Passes}");
-
-        await TypeAsync($"./test.sh {arguments}");
-
-        Assert.Equal(calls, File.ReadLines(tree["calls"]).Where(static call => call.Split(' ')[0] == "Release"));
-    }
-
-    [Theory]
     [InlineData("--full", false)]
     [InlineData("--long", true)]
     public async Task TestsOfRuntimeAsync_RunOnlyInTheLongTier(string arguments, bool run)
