@@ -68,6 +68,8 @@ grep -qvE '^(#|\s*$)' <<<"$notes" ||
 need dotnet "the .NET 11 SDK"
 need curl curl
 $prerelease || need pg_virtualenv "Debian's or Ubuntu's package postgresql"
+$prerelease || need etcd "Debian's or Ubuntu's package etcd-server"
+$prerelease || need etcdctl "Debian's or Ubuntu's package etcd-client"
 helm=$(command -v helm) || helm=$(tests/fetch.sh conda kubernetes-helm)/bin/helm || need helm Helm
 has_engine=true
 docker info >/dev/null 2>&1 || has_engine=false

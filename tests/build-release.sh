@@ -13,7 +13,7 @@ if ! commit=$(git rev-parse --verify --quiet "$release^{commit}"); then
     exit 1
 fi
 
-built=$PWD/artifacts/releases/$commit-net11
+built=$PWD/artifacts/releases/$commit
 if [ ! -d "$built" ]; then
     mkdir -p artifacts/releases
     # The sources stay outside of this tree, whose checks would otherwise read them.
@@ -25,8 +25,8 @@ if [ ! -d "$built" ]; then
     rm -f "$sources/global.json"
 
     projects=()
-    for folder in src/Paxtor.Generators src/Paxtor.PostgreSql tests/Workers/{Lock,Test}Worker src/Paxtor.Cli; do
-        [ ! -d "$sources/$folder" ] || projects+=("$folder/${folder##*/}.csproj")
+    for folder in src/Paxtor.{Generators,EntityFrameworkCore} tests/Workers/TestWorker src/Paxtor.Cli; do
+        projects+=("$folder/${folder##*/}.csproj")
     done
     list=$(printf '"%s",' "${projects[@]}")
     echo "{ \"solution\": { \"path\": \"Paxtor.slnx\", \"projects\": [ ${list%,} ] } }" >"$sources/release.slnf"

@@ -26,6 +26,8 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 11.0.x
+      # The fixtures of a release include a snapshot of etcd.
+      - run: sudo tests/install.sh etcd-server etcd-client
       - run: ./release.sh --dry-run --skip-tests "$GITHUB_REF_NAME"
 
   # For a tag, this is the long tier. It gets no secrets.
@@ -51,6 +53,7 @@ jobs:
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 11.0.x
+      - run: sudo tests/install.sh etcd-server etcd-client
       # Trusted publishing, since a stored key would expire between releases. This one lasts an hour, like the job.
       - uses: NuGet/login@v1
         id: nuget

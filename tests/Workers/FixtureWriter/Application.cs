@@ -1,8 +1,6 @@
 using System.Globalization;
-#if !FIRST_RELEASE
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-#endif
 
 namespace Paxtor.Fixtures;
 
@@ -20,12 +18,10 @@ public static class Application
                 string line =
                     $"lock {queue.Key} {entry.Pid} token={entry.Token} holds={entry.IsHolder}"
                     + $" asked={Time(entry.AskedAt)} since={Time(entry.OwnsSince)}";
-#if !FIRST_RELEASE
                 if (entry.Mode != LockMode.Exclusive)
                     line += $" mode={entry.Mode} upgrading={entry.IsUpgrading}";
                 if (entry.CallerPids.Count > 0)
                     line += $" callers={string.Join(',', entry.CallerPids)} call={entry.Call}";
-#endif
                 lines.Add(line);
             }
         }
@@ -46,7 +42,6 @@ public static class Application
         return held.Token;
     }
 
-#if !FIRST_RELEASE
     /// <summary>Runs the singleton <see cref="Report"/> some times.</summary>
     /// <returns>The state that the first run has found.</returns>
     public static async Task<Basket?> RunReportAsync(Action<PaxtorOptions> configure, int runs, TimeSpan limit)
@@ -70,7 +65,6 @@ public static class Application
         await host.StopAsync();
         return found[0];
     }
-#endif
 
     private static string Time(DateTimeOffset? time) =>
         time?.ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture) ?? "";

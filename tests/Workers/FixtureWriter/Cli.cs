@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace Paxtor.Fixtures;
 
-/// <summary>The <c>paxtor</c> command of the release.</summary>
+/// <summary>The <c>paxtor</c> command of the release, or another tool.</summary>
 internal sealed class Cli(string program, string folder)
 {
     /// <summary>Runs a command, which must end with an exit code, and returns what it prints.</summary>
@@ -24,6 +24,6 @@ internal sealed class Cli(string program, string folder)
         await process.WaitForExitAsync();
         return process.ExitCode == code
             ? output
-            : throw new InvalidOperationException($"paxtor {arguments[0]} has exited with {process.ExitCode}.");
+            : throw new InvalidOperationException($"{program} {arguments[0]} has exited with {process.ExitCode}.");
     }
 }

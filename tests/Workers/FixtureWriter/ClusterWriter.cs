@@ -1,17 +1,17 @@
-#if !FIRST_RELEASE
 using Npgsql;
+using Paxtor.Etcd;
 using Paxtor.PostgreSql;
-#endif
 
 namespace Paxtor.Fixtures;
 
 /// <summary>Runs an application on a new cluster, and keeps all that it leaves behind.</summary>
-/// <remarks>A cluster without voters is on the PostgreSQL engine.</remarks>
+/// <remarks>A cluster without voters is on PostgreSQL, unless it is on etcd.</remarks>
 internal sealed partial class ClusterWriter(
     Cli cli,
     string work,
     string fixtures,
     int voters,
+    bool isOnEtcd,
     int firstPort,
     string? secret
 )
@@ -20,7 +20,7 @@ internal sealed partial class ClusterWriter(
 
     private readonly string data = Path.Combine(work, $"voters-{voters}");
     private readonly string target = Directory
-        .CreateDirectory(Path.Combine(fixtures, Samples.FolderOf(voters)))
+        .CreateDirectory(Path.Combine(fixtures, Samples.FolderOf(voters, isOnEtcd)))
         .FullName;
     private readonly string[] quorum = [.. Enumerable.Range(1, voters).Select(i => $"n{i}@127.0.0.1:{firstPort + i}")];
     private readonly IReadOnlyList<LockKey> keys = Samples.KeysOf(voters);
@@ -50,7 +50,6 @@ internal sealed partial class ClusterWriter(
         await holder.Names.Temporary.WhereIsAsync("temporary", ProcessSpec.For<Keeper>());
         await holder.Names.Permanent.EnsureStartedAsync("claimed", ProcessSpec.For<Keeper>());
         await QueueAsync(holder);
-#if !FIRST_RELEASE
         await StoreStatesAsync(host);
         if (voters > 1)
             await nodes[0]
@@ -59,42 +58,33 @@ internal sealed partial class ClusterWriter(
                 );
         else
             await WriteFencesAsync(host);
-#endif
-#if !BEFORE_THIRD_RELEASE
         await WriteKeyPageAsync(host);
         await FailReminderAsync(host);
         await RunJobsAsync(host);
         await ElectAsync(host);
-#endif
-#if !BEFORE_FOURTH_RELEASE
+        Held.Add(await StartClientAsync("tool", static o => o.TakesWork = false));
         if (voters > 1)
         {
             await FollowAsync();
             await CancelRunAsync(host);
         }
-#endif
-#if !BEFORE_FIFTH_RELEASE
         if (voters == 1)
             await WriteOutboxAsync(host);
+        await WriteBillingAsync(host);
         // The queue's signal lasts as long as the session of its last writer.
         await WriteQueuesAsync(holder);
-#endif
         await host.DisposeAsync();
 
         if (voters == 1)
         {
-#if !FIRST_RELEASE
             await Application.RunReportAsync(o => Configure(o, "reporter"), runs: 2, Limit);
             // As an application with a serializer of its own leaves it.
             await CommandAsync(["state", "import"], """{"key":"\"raw\"","class":"raw.v1","bytes":"AP8="}""");
             await File.WriteAllTextAsync(Path.Combine(target, "states.jsonl"), await CommandAsync(["state", "export"]));
-#endif
             await CommandAsync(["backup", Path.Combine(target, "backup")]);
         }
 
-#if !BEFORE_THIRD_RELEASE
         await WriteJobsAsync(holder);
-#endif
         await WriteListingAsync(holder);
         await UntilAsync(async () =>
         {
@@ -115,12 +105,8 @@ internal sealed partial class ClusterWriter(
     private static void Declare(PaxtorOptions options)
     {
         options.Processes.Add<Greeter>();
-#if !FIRST_RELEASE
         options.Processes.Add<Cart>().Add<Ledger>(static o => o.StateStore = new PostgreSqlStateStore(Database));
-#endif
-#if !BEFORE_THIRD_RELEASE
         options.Processes.Add<Alarm>(static o => o.ReminderBackOff = TimeSpan.FromDays(1));
-#endif
     }
 
     private static async Task TakeSnapshotsAsync(PaxtorNode[] nodes)
@@ -145,7 +131,6 @@ internal sealed partial class ClusterWriter(
         );
         await first.DisposeAsync();
         await second;
-#if !FIRST_RELEASE
         Held.Add(await holder.Locks.AcquireAsync("shared", LockMode.Shared));
         Held.Add(await holder.Locks.AcquireAsync("semaphore", LockMode.Semaphore(5)));
         LockHandle upgraded = await holder.Locks.AcquireAsync("upgraded", LockMode.Upgradeable);
@@ -153,7 +138,6 @@ internal sealed partial class ClusterWriter(
         LockHandle upgrading = await Task.Run(() => holder.Locks.AcquireAsync("shared", LockMode.Upgradeable));
         Held.Add((upgraded, upgrading, upgrading.UpgradeAsync()));
         await UntilAsync(async () => (await holder.Locks.GetQueueAsync("shared")).Any(static e => e.IsUpgrading));
-#endif
     }
 
     private async Task WriteListingAsync(PaxtorNode holder)
@@ -167,9 +151,6 @@ internal sealed partial class ClusterWriter(
 
     private async Task<PaxtorNode[]> StartVotersAsync()
     {
-#if FIRST_RELEASE
-        return await Task.WhenAll(Enumerable.Range(1, voters).Select(i => StartVoterAsync(i, quorum)));
-#else
         if (voters == 1)
             return [await StartVoterAsync(1, quorum)];
         // The third voter is no founder, so its id comes from its key.
@@ -178,7 +159,6 @@ internal sealed partial class ClusterWriter(
         await UntilAsync(async () => (await founders[0].Quorum.GetAsync()).Willing.Count > 0);
         await founders[0].Quorum.SetVotersAsync(["n1", "n2", "n3"]);
         return [.. founders, third];
-#endif
     }
 
     private Task<PaxtorNode> StartVoterAsync(int number, string[] founders)
@@ -187,9 +167,7 @@ internal sealed partial class ClusterWriter(
         Configure(options, $"n{number}", number);
         options.Quorum.Clear();
         options.Quorum.Add(voters == 1 ? PaxtorOptions.SingleQuorum : string.Join(',', founders));
-#if !FIRST_RELEASE
         options.Zone = $"zone-{number}";
-#endif
         return PaxtorNode.StartAsync(options);
     }
 
@@ -207,27 +185,25 @@ internal sealed partial class ClusterWriter(
         options.Listen = $"127.0.0.1:{firstPort + (number ?? voters + ++clients)}";
         if (voters > 0)
             options.Quorum.Add(string.Join(',', quorum));
-#if !BEFORE_THIRD_RELEASE
+        else if (isOnEtcd)
+            options.UseEtcd(EtcdProcess.Endpoint);
         else
             options.UsePostgreSql(Database);
         options.Locks = new LockServiceOptions { MaxKeyBytes = 3072 };
-#endif
         options.Secret = secret;
         // The longest. The sessions must outlast the test that opens them.
         options.SessionTimeToLive = TimeSpan.FromHours(1);
         options.RequestTimeout = TimeSpan.FromSeconds(30);
-#if !FIRST_RELEASE
         options.SessionWitness = false;
-#endif
     }
 
     private async Task<string> CommandAsync(string[] words, string input = "")
     {
         string[] arguments = [.. words, "--quorum", string.Join(',', quorum)];
-#if !BEFORE_THIRD_RELEASE
-        if (voters == 0)
+        if (isOnEtcd)
+            arguments = [.. words, "--engine", "etcd", "--endpoints", EtcdProcess.Endpoint];
+        else if (voters == 0)
             arguments = [.. words, "--engine", "postgres", "--connection-string", Database];
-#endif
         if (secret is null)
             return await cli.RunAsync(arguments, input);
         string file = Path.Combine(work, "cluster-secret");
@@ -254,20 +230,15 @@ internal sealed partial class ClusterWriter(
                         StartTimeout = TimeSpan.FromSeconds(60 + i),
                     }
                 );
-#if !FIRST_RELEASE
             await host.Names.Get<ICart>(keys[i]).SaveAsync(new Basket("apples", i));
             if (i < 2)
                 await host.Names.Get<ICart>(keys[i]).RemindAsync();
-#endif
         }
-#if !FIRST_RELEASE
         ICart deleted = host.Names.Get<ICart>("deleted");
         await (half == 0 ? deleted.SaveAsync(new Basket("pears", 1)) : deleted.DeleteAsync());
         await host.Names.Get<ICart>("changed").SaveAsync(new Basket("plums", half));
-#endif
     }
 
-#if !FIRST_RELEASE
     /// <summary>Npgsql takes the user and the password from their variables by itself.</summary>
     private static string Database =>
         "Host=127.0.0.1;Port="
@@ -292,5 +263,4 @@ internal sealed partial class ClusterWriter(
             await transaction.CommitAsync();
         }
     }
-#endif
 }

@@ -1,4 +1,3 @@
-#if !BEFORE_THIRD_RELEASE
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -94,4 +93,3 @@ public static class Jobs
             new TaskCompletionSource().Task.WaitAsync(stoppingToken);
     }
 }
-#endif

@@ -1,4 +1,3 @@
-#if !BEFORE_FIFTH_RELEASE
 using System.Collections.Concurrent;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
@@ -59,4 +58,3 @@ public sealed class Recorder(ConcurrentQueue<string> ran) : IJobHandler<Basket>
         return Task.CompletedTask;
     }
 }
-#endif

@@ -1,6 +1,4 @@
-#if !FIRST_RELEASE
 using Microsoft.Extensions.Hosting;
-#endif
 
 namespace Paxtor.Fixtures;
 
@@ -24,7 +22,6 @@ public sealed class Keeper : IGreeter
     public ValueTask<string> GreetAsync() => ValueTask.FromResult("kept");
 }
 
-#if !FIRST_RELEASE
 public sealed record Basket(string Item, int Count);
 
 [ProcessContract("cart.v1")]
@@ -56,7 +53,7 @@ public sealed class Cart(DurableState<Basket> state, ProcessContext context) : I
 
     public ValueTask DeleteAsync() => state.DeleteAsync();
 
-    public ValueTask OnReminderAsync(Reminder reminder) => ValueTask.CompletedTask;
+    public ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken) => ValueTask.CompletedTask;
 }
 
 [ProcessContract("ledger.v1")]
@@ -87,9 +84,7 @@ public sealed class Report(DurableState<Basket> state, Action<Basket?> found) : 
         await state.SaveAsync(Saved);
     }
 }
-#endif
 
-#if !BEFORE_THIRD_RELEASE
 [ProcessContract("alarm.v1")]
 public interface IAlarm
 {
@@ -102,11 +97,10 @@ public sealed class Alarm(ProcessContext context) : IAlarm, IReminderHandler
 {
     public async ValueTask SetAsync() => await context.RemindAsync("ring", Schedule.At(DateTimeOffset.UtcNow));
 
-    public ValueTask OnReminderAsync(Reminder reminder) => throw new InvalidOperationException("The bell is broken.");
+    public ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken) =>
+        throw new InvalidOperationException("The bell is broken.");
 }
-#endif
 
-#if !BEFORE_FOURTH_RELEASE
 [ProcessContract("follower.v1")]
 public interface IFollower
 {
@@ -128,4 +122,3 @@ public sealed class Follower(DurableState<ICart> followed) : IFollower, IPaxtorT
     public ValueTask OnTopicMessageAsync(PaxtorTopicMessage<Basket> message, CancellationToken cancellationToken) =>
         message.IsGap ? ValueTask.CompletedTask : followed.Value!.SaveAsync(message.Value);
 }
-#endif

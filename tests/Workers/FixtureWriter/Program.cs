@@ -6,23 +6,20 @@ string work = args[1],
     fixtures = args[2];
 Cli cli = new(args[0], work);
 
-#if !BEFORE_FIFTH_RELEASE
-// It starts itself with two more arguments, as a worker that it can kill.
-if (args is [_, _, _, string count, string port])
+// It starts itself with three more arguments, as a worker that it can kill.
+if (args is [_, _, _, string count, string onEtcd, string port])
 {
     int voters = int.Parse(count, null);
     string? known = voters > 1 ? (await File.ReadAllTextAsync(Path.Combine(fixtures, "secret"))).Trim() : null;
-    await new ClusterWriter(cli, work, fixtures, voters, int.Parse(port, null), known).WorkAsync();
+    await new ClusterWriter(cli, work, fixtures, voters, bool.Parse(onEtcd), int.Parse(port, null), known).WorkAsync();
     return;
 }
-#endif
 
 string secret = (await cli.RunAsync(["secret", "new"])).Trim();
 await File.WriteAllTextAsync(Path.Combine(fixtures, "secret"), secret + "\n");
-await new ClusterWriter(cli, work, fixtures, voters: 1, firstPort: 34400, secret: null).WriteAsync();
-await new ClusterWriter(cli, work, fixtures, voters: 3, firstPort: 34410, secret).WriteAsync();
+await new ClusterWriter(cli, work, fixtures, voters: 1, isOnEtcd: false, firstPort: 34400, secret: null).WriteAsync();
+await new ClusterWriter(cli, work, fixtures, voters: 3, isOnEtcd: false, firstPort: 34420, secret).WriteAsync();
 
-#if !FIRST_RELEASE
 string secretFile = Path.Combine(work, "secret");
 File.Copy(Path.Combine(fixtures, "secret"), secretFile);
 if (!OperatingSystem.IsWindows())
@@ -37,18 +34,30 @@ await cli.RunAsync(
     ["pool", "map", "-j", "1", "--joblog", Path.Combine(fixtures, "joblog"), ":::", .. commands],
     code: 1
 );
-#endif
 
-#if !BEFORE_THIRD_RELEASE
 string quoted = Path.Combine(fixtures, "joblog-quoted");
 await cli.RunAsync(["pool", "map", "-j", "1", "--joblog", quoted, .. Samples.QuotedCommands]);
-await new ClusterWriter(cli, work, fixtures, voters: 0, firstPort: 34420, secret: null).WriteOnPostgreSqlAsync();
-#endif
+await new ClusterWriter(
+    cli,
+    work,
+    fixtures,
+    voters: 0,
+    isOnEtcd: false,
+    firstPort: 34440,
+    secret: null
+).WriteOnServerAsync();
+await new ClusterWriter(
+    cli,
+    work,
+    fixtures,
+    voters: 0,
+    isOnEtcd: true,
+    firstPort: 34460,
+    secret: null
+).WriteOnEtcdAsync();
 
-#if !BEFORE_FOURTH_RELEASE
 string lines = Path.Combine(fixtures, "joblog-lines");
 await cli.RunAsync(["pool", "map", "-j", "1", "--joblog", lines, .. Samples.CommandWithLineBreak]);
-#endif
 
 // The nodes still run, and hold their locks.
 Environment.Exit(0);

@@ -1,4 +1,3 @@
-#if !BEFORE_FIFTH_RELEASE
 using System.Diagnostics;
 using Paxtor.JobQueues;
 
@@ -56,7 +55,7 @@ internal sealed class QueuedJobWriter(PaxtorNode node)
 
     private async Task AddRecurringAsync()
     {
-        // With seconds, which earlier releases lack.
+        // With seconds, which are a sixth field.
         await EnqueueAsync("recurring", schedule: Schedule.Cron("30 0 7 29 2 *", "Europe/Berlin"));
         foreach (string id in (string[])["recurring-retrying", "recurring-failed"])
         {
@@ -111,4 +110,3 @@ internal sealed class QueuedJobWriter(PaxtorNode node)
             await queues.GetJobAsync(Mail, id) is { } job && job.State == state && job.Attempts == attempts
         );
 }
-#endif

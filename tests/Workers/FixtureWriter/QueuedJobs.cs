@@ -1,4 +1,3 @@
-#if !BEFORE_FIFTH_RELEASE
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -78,9 +77,8 @@ public static class QueuedJobs
     }
 
     /// <summary>Its stack trace would put the paths of the machine into the fixtures.</summary>
-    private sealed class OutOfPaperException : Exception
+    internal sealed class OutOfPaperException : Exception
     {
         public override string ToString() => "Out of paper.";
     }
 }
-#endif

@@ -45,8 +45,11 @@ public static class Samples
     /// <summary>Too long for the index of the PostgreSQL engine, which then holds its start and a hash.</summary>
     public static LockKey LongKey => new string('k', 2000);
 
-    /// <summary>The folder of a cluster's fixtures. A cluster without voters is on the PostgreSQL engine.</summary>
-    public static string FolderOf(int voters) => voters == 0 ? "postgresql" : $"voters-{voters}";
+    /// <summary>The folder of a cluster's fixtures. A cluster without voters is on PostgreSQL or etcd.</summary>
+    public static string FolderOf(int voters, bool isOnEtcd) =>
+        isOnEtcd ? "etcd"
+        : voters == 0 ? "postgresql"
+        : $"voters-{voters}";
 
     /// <summary>The keys in a data directory. A single voter has all, and a cluster a few.</summary>
     public static IReadOnlyList<LockKey> KeysOf(int voters) => voters == 1 ? Keys : NameKeys;

@@ -1,3 +1,4 @@
+using Paxtor.Etcd;
 using Paxtor.PostgreSql;
 
 namespace Paxtor.Formats.Tests;
@@ -8,12 +9,12 @@ internal sealed class Cluster : IAsyncDisposable
     private readonly List<PaxtorNode> nodes = [];
     private readonly string[] voters;
     private readonly string? secret;
-    private readonly string? database;
+    private readonly Action<PaxtorOptions>? useServer;
 
-    private Cluster(int count, string? secret, string? database = null)
+    private Cluster(int count, string? secret, Action<PaxtorOptions>? useServer = null)
     {
         this.secret = secret;
-        this.database = database;
+        this.useServer = useServer;
         voters = [.. OwnPorts.Take(count).Select(static (port, i) => $"n{i + 1}@127.0.0.1:{port}")];
     }
 
@@ -22,7 +23,10 @@ internal sealed class Cluster : IAsyncDisposable
     public string Quorum => string.Join(',', voters);
 
     /// <summary>Returns a cluster on the PostgreSQL engine, without any node yet.</summary>
-    public static Cluster OnPostgreSql(string connectionString) => new(0, null, connectionString);
+    public static Cluster OnPostgreSql(string connectionString) => new(0, null, o => o.UsePostgreSql(connectionString));
+
+    /// <summary>Returns a cluster on etcd, without any node yet.</summary>
+    public static Cluster OnEtcd(string endpoint) => new(0, null, o => o.UseEtcd(endpoint));
 
     /// <summary>Starts a voter on each directory. Null is a voter in memory.</summary>
     public static async Task<Cluster> StartAsync(IReadOnlyList<string?> directories, string? secret = null)
@@ -76,10 +80,10 @@ internal sealed class Cluster : IAsyncDisposable
     {
         options.Name = $"{name}@127.0.0.1";
         options.Listen = "127.0.0.1:0";
-        if (database is null)
+        if (useServer is null)
             options.Quorum.Add(Quorum);
         else
-            options.UsePostgreSql(database);
+            useServer(options);
         options.Secret = secret;
         options.Patient();
         options.SessionWitness = false;

@@ -57,6 +57,8 @@ internal static class ClusterAssert
 
         if (fixture.HasQueues)
             await QueueAssert.ContinuesAsync(cluster, reader, fixture, isCopy);
+        if (fixture.HasTenants)
+            await BillingAssert.ContinuesAsync(cluster, reader);
     }
 
     public static async Task HasStatesAsync(PaxtorNode reader, Fixture fixture)

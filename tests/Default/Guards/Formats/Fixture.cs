@@ -4,8 +4,8 @@ using Paxtor.Fixtures;
 namespace Paxtor.Formats.Tests;
 
 /// <summary>What a release has left of a cluster. <c>write-fixtures.sh</c> writes it.</summary>
-/// <remarks>A cluster without voters is on the PostgreSQL engine.</remarks>
-public sealed record Fixture(string Release, int Voters = 1)
+/// <remarks>A cluster without voters is on PostgreSQL, unless it is on etcd.</remarks>
+public sealed record Fixture(string Release, int Voters = 1, bool IsOnEtcd = false)
 {
     private static readonly string Tests = Path.Combine(Tree.Root, "tests");
 
@@ -25,6 +25,12 @@ public sealed record Fixture(string Release, int Voters = 1)
     /// <summary>The releases for which <see cref="HasQueues"/> holds.</summary>
     public static TheoryData<string> ReleasesWithQueues => [.. All.Skip(4).Select(Row)];
 
+    /// <summary>The releases for which <see cref="HasTenants"/> holds.</summary>
+    public static TheoryData<string> ReleasesWithTenants => [.. All.Skip(5).Select(Row)];
+
+    /// <summary>The first five releases have left no snapshots of etcd.</summary>
+    public static TheoryData<string> ReleasesOnEtcd => [.. All.Skip(5).Select(Row)];
+
     public static TheoryData<string, int> Clusters =>
         [
             .. from release in All
@@ -41,6 +47,9 @@ public sealed record Fixture(string Release, int Voters = 1)
     /// <summary>The first four releases have no job queues or outbox.</summary>
     public bool HasQueues => Array.IndexOf(All, Release) >= 4;
 
+    /// <summary>The first five releases have no declared jobs, request contexts of jobs or outboxes of tenants.</summary>
+    public bool HasTenants => Array.IndexOf(All, Release) >= 5;
+
     public IReadOnlyList<LockKey> Keys => Samples.KeysOf(Voters);
 
     /// <summary>The last fencing token that the release has given out.</summary>
@@ -49,7 +58,7 @@ public sealed record Fixture(string Release, int Voters = 1)
     public string Secret => File.ReadAllText(Common("secret"));
 
     /// <summary>The path of a file of this cluster.</summary>
-    public string this[string name] => Common($"{Samples.FolderOf(Voters)}/{name}");
+    public string this[string name] => Common($"{Samples.FolderOf(Voters, IsOnEtcd)}/{name}");
 
     /// <summary>The path of a file that belongs to no cluster.</summary>
     public string Common(string name) => Path.Combine(Tests, "Default/Guards/Formats", "Fixtures", Release, name);

@@ -99,13 +99,39 @@ public sealed class PostgreSqlTests(PostgreSqlServer server)
         await relay.StopAsync();
     }
 
+    [Theory]
+    [MemberData(nameof(Fixture.ReleasesWithTenants), MemberType = typeof(Fixture))]
+    public async Task WaitingRowsOfTenants_RunWithTheirRequestContexts(string release)
+    {
+        Fixture fixture = await LoadAsync(release);
+        using TempFolder folder = new();
+        await using Cluster cluster = await Cluster.StartAsync(fixture.Unpack(folder));
+        ConcurrentQueue<string> ran = [];
+
+        using IHost relay = await TenantOutboxes.StartAsync(
+            o => cluster.Configure(o, "relay"),
+            server.ConnectionString,
+            ran
+        );
+
+        await Wait.UntilAsync(() => TenantOutboxes.AreRelayedAsync(server.ConnectionString));
+        await Wait.ForAsync(
+            () => cluster.Voter.GetJobQueues().GetAsync(TenantOutboxes.Queue),
+            static q => q is { Ready: 0, Running: 0 }
+        );
+        Assert.Equal(["waiting 1 tenant=acme user=Zoë €", "waiting 1 tenant=globex user=Zoë €"], ran.Order());
+        await relay.StopAsync();
+    }
+
     /// <summary>A difference would need a migration in each application.</summary>
     [Theory]
     [MemberData(nameof(Fixture.ReleasesWithQueues), MemberType = typeof(Fixture))]
     public async Task OutboxTable_IsCreatedAsItWas(string release)
     {
-        const string Indexes =
-            "SELECT string_agg(indexdef, ', ' ORDER BY indexname) FROM pg_indexes WHERE tablename = 'paxtor_outbox'";
+        const string Indexes = """
+            SELECT string_agg(indexdef, ', ' ORDER BY indexname) FROM pg_indexes
+            WHERE schemaname = 'public' AND tablename = 'paxtor_outbox'
+            """;
         await LoadAsync(release);
         string columns = await ColumnsAsync("paxtor_outbox");
         object? indexes = await server.ExecuteAsync(Indexes);
@@ -121,6 +147,7 @@ public sealed class PostgreSqlTests(PostgreSqlServer server)
     {
         Fixture fixture = new(release);
         await server.ExecuteAsync("DROP TABLE IF EXISTS paxtor_state, paxtor_fences, paxtor_outbox, created");
+        await server.ExecuteAsync($"DROP SCHEMA IF EXISTS {string.Join(',', TenantOutboxes.Tenants)} CASCADE");
         await server.ExecuteAsync(File.ReadAllText(fixture["postgresql.sql"]));
         return fixture;
     }
@@ -132,7 +159,7 @@ public sealed class PostgreSqlTests(PostgreSqlServer server)
                 SELECT string_agg(
                     concat_ws(' ', column_name, data_type, character_maximum_length, collation_name, is_nullable), ', '
                     ORDER BY ordinal_position)
-                FROM information_schema.columns WHERE table_name = '{table}'
+                FROM information_schema.columns WHERE table_schema = 'public' AND table_name = '{table}'
                 """
             )
         );

@@ -51,13 +51,23 @@ internal static class RecordText
     /// <summary>Returns whether a key belongs to a job queue.</summary>
     public static bool IsOfQueue(ReadOnlySpan<byte> key) => QueueKeys.ReadName(key) is not null;
 
-    /// <summary>Only jobs are decoded. <see cref="QueueAssert"/> uses the indexes and counts.</summary>
+    /// <summary>The indexes and counts are not decoded, since <see cref="QueueAssert"/> uses them.</summary>
     private static (string, byte[]) Queue(StoreKey key, byte[] value)
     {
-        if (Encoding.UTF8.GetString(key.Span).Split('/', 6) is not ["paxtor", "state", "w", var queue, "job", var id])
-            return ($"queue {Escape(key.Span.ToArray())} {Convert.ToHexString(value)}", value);
-        StoredJob job = StoredJob.Decode(id, value);
-        return ($"queued job {queue} {id} {QueuedJob(job)}", job.Encode());
+        switch (Encoding.UTF8.GetString(key.Span).Split('/', 6))
+        {
+            case ["paxtor", "state", "w", var queue, "job", var id]:
+                StoredJob job = StoredJob.Decode(id, value);
+                return ($"queued job {queue} {id} {QueuedJob(job)}", job.Encode());
+            case ["paxtor", "state", "w", var queue, "declared", var id]:
+                DeclarationProto read = DeclarationProto.Read(value);
+                byte[] written = new DeclarationProto(read.Application, read.Version).ToArray();
+                return ($"declaration {queue} {id} by {read.Application} version={read.Version:x}", written);
+            case ["paxtor", "wake", "q", var queue, "history"]:
+                return ($"history {queue} {Convert.ToHexString(value)}", QueueHistory.Decode(value).Encode());
+            default:
+                return ($"queue {Escape(key.Span.ToArray())} {Convert.ToHexString(value)}", value);
+        }
     }
 
     private static string QueuedJob(StoredJob j) =>
@@ -65,6 +75,10 @@ internal static class RecordText
         + $"\n  enqueued={j.Enqueued} due={j.Due} next={j.NextDue} at={j.At} order={j.Order} place={j.Place}"
         + $"\n  admitted={j.IsAdmitted} attempts={j.Attempts} lost={j.WasLost} error={j.Error}"
         + $" worker={j.Node}/{j.Lease:x}/{j.Worker} stop={j.Stop} size={j.Size}"
+        + (j.IsDeclared ? " declared" : "")
+        + (j.WasPostponed ? " postponed" : "")
+        + (j.Context is [_, ..] context ? $"\n  context={Convert.ToHexString(context)}" : "")
+        + (j.LastRun is { } run ? $"\n  last run {run.Result} ended={run.Ended} took={run.Milliseconds}" : "")
         + (j.Successor is null ? "" : $"\n  successor {QueuedJob(j.Successor)}");
 
     private static (string, byte[]) Session(SessionRecord r) =>
@@ -72,6 +86,7 @@ internal static class RecordText
             $"session {r.Node}#{r.Incarnation} {r.Endpoint} classes={string.Join(',', r.Classes)}"
                 + $" accepted={string.Join(',', r.Accepted)} issuer={r.Issuer}"
                 + $" keepsOut={r.KeepsOutNames} leaves={r.IsLeaving}"
+                + (r.TakesNoWork ? " takes no work" : "")
                 + string.Concat(
                     r.Versions.Select(static v =>
                         $"\n  class {v.Id} v{v.StateVersion} methods={string.Join(',', v.Methods.ToArray())}"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Writes the fixtures of a release, with the code of that release, into Fixtures/COMMIT. Needs Debian's PostgreSQL, and
-# the ports 34400 to 34430 of 127.0.0.1. PAXTOR_OLD_BUILD may name a folder like those of tests/build-release.sh.
+# Writes the fixtures of a release, with the code of that release, into Fixtures/COMMIT. Needs Debian's PostgreSQL and
+# etcd, and the ports 34400 to 34499 of 127.0.0.1. PAXTOR_OLD_BUILD may name a folder of tests/build-release.sh.
 #
 #   tests/Default/Guards/Formats/write-fixtures.sh COMMIT
 #
@@ -19,39 +19,22 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 mkdir "$work/fixtures"
 
-# Only the writer needs the outbox, which tests/build-release.sh leaves out. That script explains the options.
-outbox=$work/sources/src/Paxtor.EntityFrameworkCore
-if [ -e "$built/Paxtor.JobQueues.dll" ]; then
-    mkdir "$work/sources"
-    git -C ../../../.. archive "$release" | tar -x -C "$work/sources"
-    rm -f "$work/sources/global.json"
-    dotnet build "$outbox" -c Release -v q -clp:NoSummary -o "$outbox/bin" \
-        -p:RunAnalyzers=false -p:NuGetAudit=false -p:TreatWarningsAsErrors=false
-fi
-
 dotnet build ../../../Workers/FixtureWriter -c Release -v q -clp:NoSummary \
     --artifacts-path "$work/build" -o "$work/writer" \
-    -p:ReleaseBuild="$built" -p:ReleaseCommit="$release" -p:NuGetLockFilePath="$work/packages.lock.json" \
-    -p:ReleaseOutbox="$outbox/bin/Paxtor.EntityFrameworkCore.dll" -p:NuGetAudit=false
+    -p:ReleaseBuild="$built" -p:NuGetLockFilePath="$work/packages.lock.json" -p:NuGetAudit=false
 
 # shellcheck disable=SC2016 # The inner shell expands these.
 pg_virtualenv -t bash -ec '
     "$2/writer/FixtureWriter" "$1/Paxtor.Cli" "$2" "$2/fixtures"
     pg_dump --column-inserts --no-owner --no-privileges --exclude-schema=paxtor >"$2/dump.sql"
-    if [ -d "$2/fixtures/postgresql" ]; then
-        pg_dump --rows-per-insert=1000 --no-owner --no-privileges --schema=paxtor >"$2/store.sql"
-    fi' - "$built" "$work"
+    pg_dump --rows-per-insert=1000 --no-owner --no-privileges --schema=paxtor >"$2/store.sql"' - "$built" "$work"
 # Only tables, rows and sequences: the rest of a dump depends on the version of PostgreSQL.
-if grep -q '^CREATE TABLE' "$work/dump.sql"; then
-    grep -vE '^(--|SET |SELECT pg_catalog.set_config|\\|$)' "$work/dump.sql" >"$work/fixtures/voters-1/postgresql.sql"
-fi
+grep -vE '^(--|SET |SELECT pg_catalog.set_config|\\|$)' "$work/dump.sql" >"$work/fixtures/voters-1/postgresql.sql"
 # The routines stay byte for byte, since their lines are indented. They come before the tables that they use.
-if [ -f "$work/store.sql" ]; then
-    {
-        echo 'SET check_function_bodies = false;'
-        grep -vE '^(--|SET |SELECT |\\)' "$work/store.sql" | cat -s
-    } >"$work/fixtures/postgresql/store.sql"
-fi
+{
+    echo 'SET check_function_bodies = false;'
+    grep -vE '^(--|SET |SELECT |\\)' "$work/store.sql" | cat -s
+} >"$work/fixtures/postgresql/store.sql"
 
 chmod -R a+r "$work/fixtures"
 mv "$work/fixtures" "Fixtures/$release"

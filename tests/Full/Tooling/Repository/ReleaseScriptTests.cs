@@ -55,6 +55,8 @@ public sealed class ReleaseScriptTests : IAsyncLifetime
         Fake("clone/tests/check-packages.sh");
         Fake("clone/tests/Default/Guards/Formats/write-fixtures.sh");
         Fake("bin/pg_virtualenv");
+        Fake("bin/etcd");
+        Fake("bin/etcdctl");
         Fake("bin/dotnet", "*--help) echo NUGET_API_KEY");
         Fake("bin/docker", "run*) git describe --tags | cut -c2-");
         Fake(

@@ -1,39 +1,9 @@
-#if !BEFORE_THIRD_RELEASE
 using Microsoft.Extensions.Hosting;
 
 namespace Paxtor.Fixtures;
 
 internal sealed partial class ClusterWriter
 {
-    /// <summary>Fills the store of the PostgreSQL engine, which the script then dumps, and exports it.</summary>
-    public async Task WriteOnPostgreSqlAsync()
-    {
-        await using (PaxtorNode host = await StartClientAsync("host", Declare))
-        {
-            await StoreAsync(holder: null, host, half: 0);
-            await StoreAsync(holder: null, host, half: 1);
-            await WriteKeyPageAsync(host);
-            await FailReminderAsync(host);
-            await RunJobsAsync(host);
-            await WriteJobsAsync(host);
-#if !BEFORE_FIFTH_RELEASE
-            await WriteQueuesAsync(host);
-            await EndWorkersSessionAsync();
-#endif
-        }
-
-        // It refuses while a node has a session. What follows has a lease, so it would not be exported anyway.
-        await CommandAsync(["migrate", "export", Path.Combine(target, "migration")]);
-
-        PaxtorNode holder = await StartClientAsync("holder", static o => o.Processes.Add<Keeper>());
-        Held.Add(holder);
-        foreach (LockKey key in keys.Append(Samples.LongKey))
-            Held.Add(await holder.Locks.AcquireAsync(key));
-        await holder.Names.Temporary.WhereIsAsync("temporary", ProcessSpec.For<Keeper>());
-        await QueueAsync(holder);
-        await WriteListingAsync(holder);
-    }
-
     /// <summary>Writes a continuation token, and the keys that follow it.</summary>
     private async Task WriteKeyPageAsync(PaxtorNode host)
     {
@@ -49,10 +19,8 @@ internal sealed partial class ClusterWriter
     private async Task FailReminderAsync(PaxtorNode host)
     {
         NameOptions options = new() { IdleTimeout = TimeSpan.FromMinutes(15) };
-#if !BEFORE_FIFTH_RELEASE
         // The default, which is stored if it is chosen.
         options.OnLost = OnLost.FailFast;
-#endif
         await host.Processes.Get<IAlarm>(host.Names.Name("alarm", ProcessSpec.For<Alarm>(), options)).SetAsync();
         // No API shows the count.
         await UntilAsync(async () => (await CommandAsync(["state", "export"])).Contains("\"failures\":1"));
@@ -92,5 +60,26 @@ internal sealed partial class ClusterWriter
         Held.Add(await Jobs.StartLeaderAsync(o => Configure(o, "leader")));
         await UntilAsync(async () => await observer.Locks.WhereIsAsync("leader") is not null);
     }
+
+    /// <summary>Leaves a state with an actor reference, and a topic's stored subscriber.</summary>
+    private async Task FollowAsync()
+    {
+        await using PaxtorNode node = await StartClientAsync("follower", Follower.Declare);
+        await node.Names.Get<IFollower>(Follower.Key).FollowAsync(node.Names.Get<ICart>("changed"));
+        await node.Names.GetTopic<Basket>(Follower.Topic).AddSubscriberAsync<IFollower>(Follower.Key);
+    }
+
+    private async Task CancelRunAsync(PaxtorNode admin)
+    {
+        using IHost runner = await Jobs.StartEndlessAsync(o => Configure(o, "cancelled"), "cancelled");
+        await HasRunAsync(ScheduledJobOutcome.Running);
+        await admin.Jobs.CancelAsync("cancelled");
+        await HasRunAsync(ScheduledJobOutcome.Cancelled);
+        await runner.StopAsync();
+
+        Task HasRunAsync(ScheduledJobOutcome outcome) =>
+            UntilAsync(async () =>
+                (await admin.Jobs.ListAsync()).Any(j => j.Key == "cancelled" && j.Runs.Any(r => r.Outcome == outcome))
+            );
+    }
 }
-#endif

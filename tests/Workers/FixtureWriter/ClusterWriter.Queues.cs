@@ -1,4 +1,3 @@
-#if !BEFORE_FIFTH_RELEASE
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Microsoft.EntityFrameworkCore;
@@ -23,9 +22,17 @@ internal sealed partial class ClusterWriter
         await File.WriteAllLinesAsync(Path.Combine(target, "queues.txt"), lines);
     }
 
+    /// <summary>Leaves declared jobs and jobs with a request context. A single voter also gets tenants' outboxes.</summary>
+    private async Task WriteBillingAsync(PaxtorNode client)
+    {
+        await Billing.WriteAsync(client, o => Configure(o, "biller", number: 0));
+        if (voters == 1)
+            await TenantOutboxes.WriteAsync(client, o => Configure(o, "tenant-relay", number: 0), Database);
+    }
+
     private async Task WithWorkerAsync(Func<Task> use)
     {
-        string[] arguments = [.. Environment.GetCommandLineArgs().Skip(1), $"{voters}", $"{firstPort}"];
+        string[] arguments = [.. Environment.GetCommandLineArgs().Skip(1), $"{voters}", $"{isOnEtcd}", $"{firstPort}"];
         ProcessStartInfo start = new(Environment.ProcessPath!, arguments) { RedirectStandardInput = true };
         using Process worker = Process.Start(start)!;
         await use();
@@ -68,4 +75,3 @@ internal sealed partial class ClusterWriter
         }
     }
 }
-#endif
