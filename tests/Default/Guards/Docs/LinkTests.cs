@@ -39,31 +39,12 @@ public sealed partial class LinkTests
     [Fact]
     public void EachPageOfTheManual_IsInTheReadme_AndInTheSitesContents()
     {
-        string[] pages = [.. Tree.Files("docs", "*.md").Select(Tree.Relative).Where(static p => !IsRedirect(p))];
+        string[] pages = [.. Tree.Files("docs", "*.md").Select(Tree.Relative)];
         Assert.Empty(pages.Except(Targets(Page.Read("README.md"))));
         Assert.All(pages, static page =>
             Assert.Contains($"href: {page["docs/".Length..]}\n", Tree.Read("docs/toc.yml"), StringComparison.Ordinal)
         );
     }
-
-    /// <summary>Help texts, errors and warnings of released builds print these paths.</summary>
-    [Theory]
-    [InlineData("docs/engines.md", "docs/deploy/etcd.md")]
-    [InlineData("docs/engines.md", "docs/deploy/switch-engines.md")]
-    [InlineData("docs/fences.md", "docs/guides/fences.md")]
-    [InlineData("docs/pool.md", "docs/guides/pool.md")]
-    [InlineData("docs/switch-engines.md", "docs/deploy/switch-engines.md")]
-    public void PathOfARelease_LeadsToItsPage(string printed, string page)
-    {
-        Assert.True(IsRedirect(printed));
-        Assert.Contains(page, Targets(Page.Read(printed)));
-    }
-
-    /// <summary>Released alerts and analyzers link to anchors in these, which a redirect would lose.</summary>
-    [Theory]
-    [InlineData("docs/runbook.md#no-quorum")]
-    [InlineData("docs/processes-analyzers.md#pax001")]
-    public void PageWithAnchorsOfARelease_StaysInPlace(string printed) => Assert.True(Exists(printed));
 
     [Fact]
     public void EachImage_IsOnAPage() =>
@@ -82,9 +63,6 @@ public sealed partial class LinkTests
         select target.StartsWith('#')
             ? page.Path + target
             : Tree.Relative(Path.GetFullPath(Path.Combine(Tree.Root, page.Path, "..", target)));
-
-    private static bool IsRedirect(string path) =>
-        Tree.Read(path).Split() is ["---", "redirect_url:", ..] or ["#", "Moved", ..];
 
     private static bool Exists(string target)
     {
