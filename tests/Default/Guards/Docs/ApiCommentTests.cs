@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
+using Microsoft.CodeAnalysis;
 
 namespace Docs;
 
@@ -42,7 +43,7 @@ public sealed partial class ApiCommentTests
         string text = string.Concat(
             Comments[id].Descendants("code").Select(static c => $"```csharp\n{c.Value}\n```\n")
         );
-        List<string> problems = await CSharpExamples.ProblemsAsync(new Page("example", text));
+        List<Diagnostic> problems = await CSharpExamples.ProblemsAsync(new Page("example", text));
         Assert.True(problems.Count == 0, string.Join('\n', problems));
     }
 

@@ -15,6 +15,8 @@ namespace Docs;
 /// </summary>
 internal static class CSharpExamples
 {
+    public const string ContextFile = "tests/Default/Guards/Docs/Context/Context.cs";
+
     /// <summary>The implicit namespaces of Microsoft.NET.Sdk.Web.</summary>
     private const string WebNamespaces = """
         System System.Collections.Generic System.IO System.Linq System.Net.Http System.Net.Http.Json System.Threading
@@ -31,9 +33,6 @@ internal static class CSharpExamples
 
     private static readonly SyntaxTree ImplicitUsings = CSharpSyntaxTree.ParseText(
         string.Concat(WebNamespaces.Split().Select(static n => $"global using {n};"))
-    );
-    private static readonly CompilationUnitSyntax Context = SyntaxFactory.ParseCompilationUnit(
-        Tree.Read("tests/Default/Guards/Docs/Context/Context.cs")
     );
     private static readonly Assembly Generators = Assembly.Load("Paxtor.Generators");
     private static readonly Assembly JsonGenerator = Assembly.LoadFrom(
@@ -70,11 +69,14 @@ internal static class CSharpExamples
         );
 
     /// <summary>Returns the errors and warnings, each with its line in the page.</summary>
-    public static async Task<List<string>> ProblemsAsync(Page page)
+    public static Task<List<Diagnostic>> ProblemsAsync(Page page) => ProblemsAsync(page, Tree.Read(ContextFile));
+
+    /// <summary>The same for a page of another commit, with the text of that commit's <see cref="ContextFile"/>.</summary>
+    public static async Task<List<Diagnostic>> ProblemsAsync(Page page, string context)
     {
         CodeBlock[] blocks = [.. page.Blocks.Where(static b => b.Language == "csharp")];
         CompilationUnitSyntax[] files = [.. blocks.Where(IsFile).Select(Parse)];
-        List<string> problems = [];
+        List<Diagnostic> problems = [];
         if (files.Length > 0)
             problems.AddRange(
                 await CompileAsync([.. files, SyntaxFactory.ParseCompilationUnit("global using Xunit;")])
@@ -83,17 +85,24 @@ internal static class CSharpExamples
         CompilationUnitSyntax[] others = [.. blocks.Where(static b => !IsFile(b)).Select(Parse)];
         foreach (CompilationUnitSyntax block in others)
         {
-            if (block.ToString().Contains("DistributedApplication.CreateBuilder", StringComparison.Ordinal))
+            if (IsAppHost(block))
             {
                 problems.AddRange(await CompileAsync([block, SyntaxFactory.ParseCompilationUnit(AppHost)]));
                 continue;
             }
 
             bool isWhole = block.Usings.Any(static u => u.Name?.ToString() == "Paxtor");
-            problems.AddRange(await CompileAsync(isWhole ? [block] : [block, Surroundings(block, others)]));
+            problems.AddRange(await CompileAsync(isWhole ? [block] : [block, Surroundings(block, others, context)]));
         }
 
         return problems;
+    }
+
+    /// <summary>Returns the errors and warnings of a program that consists of these files.</summary>
+    public static Task<IEnumerable<Diagnostic>> ProblemsAsync(IEnumerable<CodeBlock> files)
+    {
+        CompilationUnitSyntax[] units = [.. files.Select(Parse)];
+        return CompileAsync(units.Any(IsAppHost) ? [.. units, SyntaxFactory.ParseCompilationUnit(AppHost)] : units);
     }
 
     /// <summary>
@@ -126,6 +135,9 @@ internal static class CSharpExamples
             .SelectMany(static b => Parse(b).Members.OfType<BaseTypeDeclarationSyntax>())
             .Select(static t => t.Identifier.Text);
 
+    private static bool IsAppHost(CompilationUnitSyntax unit) =>
+        unit.ToString().Contains("DistributedApplication.CreateBuilder", StringComparison.Ordinal);
+
     private static bool IsFile(CodeBlock block) =>
         block.Code.StartsWith("// ", StringComparison.Ordinal)
         && block.Code.Split('\n')[0].EndsWith(".cs", StringComparison.Ordinal);
@@ -136,21 +148,26 @@ internal static class CSharpExamples
             $"#line {block.Line} \"{block.Path}\"\n{block.Code}".Replace("\n#:", "\n//", StringComparison.Ordinal)
         );
 
-    private static CompilationUnitSyntax Surroundings(CompilationUnitSyntax block, CompilationUnitSyntax[] page)
+    private static CompilationUnitSyntax Surroundings(
+        CompilationUnitSyntax block,
+        CompilationUnitSyntax[] page,
+        string contextText
+    )
     {
+        CompilationUnitSyntax context = SyntaxFactory.ParseCompilationUnit(contextText);
         IEnumerable<string> usings = page.SelectMany(static b => b.Usings)
-            .Concat(Context.Usings)
+            .Concat(context.Usings)
             .Select(static u => $"global using {u.StaticKeyword} {u.NamespaceOrType};")
             .Distinct();
         IEnumerable<BaseTypeDeclarationSyntax> types = page.Prepend(block)
-            .Append(Context)
+            .Append(context)
             .SelectMany(static b => b.Members.OfType<BaseTypeDeclarationSyntax>())
             .DistinctBy(static t => t.Identifier.Text)
             .Where(t => t.Parent != block);
         return SyntaxFactory.ParseCompilationUnit(string.Join('\n', usings) + string.Join('\n', types));
     }
 
-    private static async Task<IEnumerable<string>> CompileAsync(CompilationUnitSyntax[] units)
+    private static async Task<IEnumerable<Diagnostic>> CompileAsync(CompilationUnitSyntax[] units)
     {
         bool isProgram = units.Any(static u => u.Members.Any(SyntaxKind.GlobalStatement));
         CSharpCompilation source = Empty
@@ -166,8 +183,7 @@ internal static class CSharpExamples
         return found
             .Concat(await generated.WithAnalyzers(Analyzers).GetAllDiagnosticsAsync())
             // A package that was built for an earlier .NET runs on this one; the SDK hides these two as well.
-            .Where(static d => d.Severity >= DiagnosticSeverity.Warning && d.Id is not ("CS1701" or "CS1702"))
-            .Select(static d => d.ToString());
+            .Where(static d => d.Severity >= DiagnosticSeverity.Warning && d.Id is not ("CS1701" or "CS1702"));
     }
 
     private static IEnumerable<T> Create<T>(Assembly assembly) =>

@@ -1,4 +1,4 @@
-using System.Reflection;
+using Microsoft.CodeAnalysis;
 
 namespace Docs;
 
@@ -13,7 +13,7 @@ public sealed class ExampleTests
     [MemberData(nameof(PagesWithCSharp))]
     public async Task CSharp_Compiles(string path)
     {
-        List<string> problems = await CSharpExamples.ProblemsAsync(Page.Read(path));
+        List<Diagnostic> problems = await CSharpExamples.ProblemsAsync(Page.Read(path));
         Assert.True(problems.Count == 0, string.Join('\n', problems));
     }
 
@@ -27,7 +27,7 @@ public sealed class ExampleTests
     public async Task WrongCSharp_IsReportedAtItsLine(string code, string id) =>
         Assert.Contains(
             await CSharpExamples.ProblemsAsync(new Page("page.md", $"# Title\n\n```csharp\n{code}\n```\n")),
-            p => p.StartsWith("page.md(4,", StringComparison.Ordinal) && p.Contains(id, StringComparison.Ordinal)
+            p => p.Id == id && p.ToString().StartsWith("page.md(4,", StringComparison.Ordinal)
         );
 
     [Fact]
@@ -39,46 +39,12 @@ public sealed class ExampleTests
         Assert.DoesNotContain(Page.All.SelectMany(CSharpExamples.TypesOf), taken.Contains);
     }
 
-    /// <summary>The blocks of a page are one module. All pages share one run of the slow compiler.</summary>
     [Fact]
     [Trait("Run", "Full")]
     public async Task FSharp_Compiles()
     {
-        using TempFolder folder = new();
-        List<string> files = [];
-        foreach (var page in Page.All.SelectMany(static p => p.Blocks).Where(IsFSharp).GroupBy(static b => b.Path))
-        {
-            string file = folder[$"Page{files.Count}.fs"];
-            await File.WriteAllLinesAsync(
-                file,
-                [$"module Page{files.Count}", .. page.Select(static b => $"# {b.Line} \"{b.Path}\"\n{b.Code}")],
-                TestContext.Current.CancellationToken
-            );
-            files.Add(file);
-        }
-
-        Assert.NotEmpty(files);
-        string compiler = typeof(ExampleTests)
-            .Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
-            .Single(static a => a.Key == "FSharpCompiler")
-            .Value!;
-        await using ChildProcess fsc = ChildProcess.Start(
-            "dotnet",
-            [
-                compiler,
-                "--target:library",
-                "--targetprofile:netcore",
-                "--noframework",
-                "--warnaserror",
-                $"--out:{folder["Pages.dll"]}",
-                .. CSharpExamples.Assemblies.Select(static f => $"-r:{f}"),
-                .. files,
-            ]
-        );
-        (int code, string output, string errors) = await fsc.EndAsync();
-        Assert.True(code == 0, output + errors);
-
-        static bool IsFSharp(CodeBlock block) => block.Language == "fsharp";
+        string[] problems = await FSharpExamples.ProblemsAsync(Page.All.SelectMany(static p => p.Blocks));
+        Assert.True(problems.Length == 0, string.Join('\n', problems));
     }
 
     /// <summary>A block marked <c>cs</c>, or not at all, would escape the compilers.</summary>
