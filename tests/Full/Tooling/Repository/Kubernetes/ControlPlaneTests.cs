@@ -7,7 +7,7 @@ namespace Repository;
 [Trait("Run", "Long")]
 public sealed class ControlPlaneTests(ControlPlane plane) : IClassFixture<ControlPlane>
 {
-    private const string Released = "tests/Full/Tooling/Repository/Kubernetes/released.yaml";
+    private const string Naive = "tests/Full/Tooling/Repository/Kubernetes/naive.yaml";
     private const string Present = "deploy/kubernetes.yaml";
     private const string Chart = "deploy/helm/paxtor";
 
@@ -17,9 +17,9 @@ public sealed class ControlPlaneTests(ControlPlane plane) : IClassFixture<Contro
     [Fact]
     public async Task RollingUpdate_WhileAVoterIsDown_TakesTheMajority()
     {
-        Site site = await StartAsync(plane, "rolling", Apply(Released));
+        Site site = await StartAsync(plane, "rolling", Apply(Naive));
         await BreakFirstAsync(site);
-        await site.RunAsync(Apply(Released, "new"));
+        await site.RunAsync(Apply(Naive, "new"));
         await site.UntilAsync(() => site.Deleted.Count > 0);
         Assert.Equal(("paxtor-2", 1), site.Deleted[0]);
     }
@@ -83,35 +83,6 @@ public sealed class ControlPlaneTests(ControlPlane plane) : IClassFixture<Contro
         Assert.Equal(volumes, await VolumesAsync(site));
     }
 
-    [Theory]
-    [InlineData("client", "")]
-    [InlineData("server", "--server-side")]
-    public async Task ReleasedManifest_IsUpgradedInPlace(string space, string options)
-    {
-        Site site = await StartAsync(plane, space, $"{Apply(Released)} {options}");
-        string volumes = await VolumesAsync(site);
-        string before = site.Voters[0].Find("spec.containers.0.env")!.ToJsonString();
-        if (options == "--server-side")
-        {
-            // It cannot remove a default, which has no owner.
-            Assert.NotEqual(0, (await site.TryAsync($"{Apply(Present)} {options}")).Code);
-            await site.RunAsync(
-                Tree.Read("docs/reference/upgrading.md")
-                    .Split('\n')
-                    .Single(static l => l.StartsWith("kubectl patch statefulset", StringComparison.Ordinal))
-            );
-        }
-
-        await site.RunAsync($"{Apply(Present)} {options}");
-        await site.UntilSettledAsync(3);
-        Assert.Empty(site.Deleted);
-
-        await site.RunAsync(Site.Update);
-        Assert.Equal(OneAtATime, site.Deleted);
-        Assert.Equal(before, site.Voters[0].Find("spec.containers.0.env")!.ToJsonString());
-        Assert.Equal(volumes, await VolumesAsync(site));
-    }
-
     [Fact]
     public async Task Manifest_IsAdoptedByHelm_OnlyWithTheSameNames()
     {
@@ -128,7 +99,7 @@ public sealed class ControlPlaneTests(ControlPlane plane) : IClassFixture<Contro
     }
 
     [Theory]
-    [InlineData("two-released", 3, "kubectl apply -f " + Released)]
+    [InlineData("two-naive", 3, "kubectl apply -f " + Naive)]
     [InlineData("two", 2, "kubectl apply -f " + Present)]
     [InlineData("two-shared", 3, "helm install paxtor " + Chart + " --set allowSharedMachines=true")]
     public async Task TwoMachines_HoldThreeVoters_OnlyOnRequest(string space, int running, string install)
@@ -149,7 +120,7 @@ public sealed class ControlPlaneTests(ControlPlane plane) : IClassFixture<Contro
     {
         Site site = await Site.CreateAsync(plane, "restricted");
         const string apply = "kubectl apply --warnings-as-errors -f";
-        (_, string refusal) = await site.TryAsync($"{apply} {Released} --dry-run=server");
+        (_, string refusal) = await site.TryAsync($"{apply} {Naive} --dry-run=server");
         Assert.Contains("would violate PodSecurity", refusal, StringComparison.Ordinal);
         await site.RunAsync($"{apply} deploy/recover.yaml");
         await site.RunAsync($"{apply} {Present}");

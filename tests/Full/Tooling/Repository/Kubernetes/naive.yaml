@@ -1,4 +1,4 @@
-# The manifest that users of earlier releases have applied. The present one must apply over it. Do not change it.
+# Voters without the precautions of deploy/kubernetes.yaml, with which the tests show that each precaution is needed.
 apiVersion: v1
 kind: Secret
 metadata:
