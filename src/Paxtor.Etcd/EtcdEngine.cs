@@ -51,8 +51,6 @@ internal sealed class EtcdEngine : StoreEngine
 
     internal override SettingOrigin ReadServers() => read().EndpointList.FindOrigin();
 
-    internal override IEnumerable<string> ReadTolerated() => read().Findings.Tolerated;
-
     private EtcdSettings Read(string cluster, TimeSpan requestTimeout, ILogger? logger = null)
     {
         EtcdOptions options = read();
@@ -85,16 +83,11 @@ internal static class EtcdBinding
                 $"The section {section.Path} is missing. Set {section.Path}:Endpoints to the client URLs of etcd's members."
             );
         EtcdOptions options = new();
-        SettingBinder binder = new(options.Findings);
+        SettingFindings findings = new();
+        SettingBinder binder = new(findings);
         binder.Bind(section, options);
         binder.Bind(section.GetSection(nameof(EtcdOptions.Limits)), options.Limits);
-        // The validator applies Strict to what is tolerated.
-        options.Findings.ThrowIfInvalid(isStrict: false);
-
-        // As for voters in CompatibilityFallbacks: a configuration may rely on [] changing nothing.
-        SettingOrigin? merged = options.EndpointList.Loaded?.Merged;
-        if (options.Endpoints.Count == 0 && merged is not null)
-            options.EndpointList.Load(merged);
+        findings.ThrowIfInvalid();
         return options;
     }
 }

@@ -32,9 +32,6 @@ public sealed class EtcdOptions
     /// <summary><see cref="Endpoints"/>, with their source.</summary>
     internal SettingList EndpointList { get; } = [];
 
-    /// <summary>What the binder has found in the section.</summary>
-    internal SettingFindings Findings { get; } = new();
-
     /// <summary>
     /// Whether to allow <c>http://</c> endpoints on other machines, which sends keys and the password unencrypted. The
     /// default is false.

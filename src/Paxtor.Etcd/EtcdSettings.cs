@@ -45,6 +45,7 @@ internal sealed class EtcdSettings
             throw new PaxtorConfigurationException(
                 $"Paxtor:Etcd:Endpoints lists {endpoints.Length} endpoints. List the client URLs of all members, at "
                     + $"most {MaxEndpoints}: 'https://10.0.0.1:2379, https://10.0.0.2:2379'."
+                    + (options.EndpointList.Loaded is { } origin ? $" The value comes from {origin.Source}." : "")
             );
         if (
             !options.AllowPlainHttp

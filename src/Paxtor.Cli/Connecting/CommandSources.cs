@@ -58,7 +58,7 @@ internal sealed class CommandSources(ParseResult parsed)
                 binder.SetValue(options, property, name ?? property.Name, text);
         }
 
-        findings.ThrowIfInvalid(isStrict: true);
+        findings.ThrowIfInvalid();
     }
 
     /// <summary>Returns a single value as a configuration would spell it, or null if no source sets it.</summary>

@@ -16,6 +16,7 @@ internal sealed class QueueStartCheck(IServiceCollection registered, IServicePro
         [
             .. services.GetServices<QueueRegistration>().Where(queue => queue.CountWorkers(services) > 0),
         ];
+        HandlerServices.Check(running, registered, services);
         foreach (IGrouping<string, QueueRegistration> cluster in running.GroupBy(static queue => queue.Cluster))
             CheckWorkers([.. cluster]);
         if (running.Length > 0)

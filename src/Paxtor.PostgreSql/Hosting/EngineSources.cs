@@ -46,7 +46,7 @@ internal sealed class EngineSources(SettingSources node)
             options,
             " The host, user and password belong in the connection string."
         );
-        findings.ThrowIfInvalid(isStrict: true);
+        findings.ThrowIfInvalid();
         return options;
     }
 

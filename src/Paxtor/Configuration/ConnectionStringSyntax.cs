@@ -25,10 +25,6 @@ internal static partial class ConnectionStringSyntax
         return Voters().IsMatch(text) || keyParts.Any(static part => IsQuorumKey(part) || IsEtcdKey(part));
     }
 
-    /// <summary>Whether a malformed text may be meant for another cluster than that of these voters.</summary>
-    public static bool MayNameOtherServers(string text, string[] voters) =>
-        text.Length > MaxLength || Servers().Matches(text).Any(server => !voters.Contains(server.Value));
-
     /// <summary>Also true for a misspelt key, which must be an error rather than be ignored.</summary>
     public static bool IsQuorumKey(string key) => SettingNames.Distance(key.Split(':')[0], Quorum) <= 2;
 
@@ -111,12 +107,4 @@ internal static partial class ConnectionStringSyntax
         Timeout.Infinite
     )]
     private static partial Regex Voters();
-
-    /// <summary>A voter, the key of etcd's members, or the key of voters that an unset variable has omitted.</summary>
-    [GeneratedRegex(
-        """(?<=^|[\s=,;"'])([\w.-]+@[^/;,@\s]+:[0-9]+|Etcd(:|__)Endpoints|Quorum\s*=\s*(;|$))""",
-        RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant,
-        Timeout.Infinite
-    )]
-    private static partial Regex Servers();
 }

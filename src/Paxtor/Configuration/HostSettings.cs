@@ -19,7 +19,6 @@ internal sealed class HostSettings(
         if (name != node.Name)
             return;
         options.IsDevelopment = environment?.IsDevelopment();
-        CompatibilityFallbacks.Apply(options);
         if (environment?.IsDevelopment() == true)
             DevelopmentDefaults.Apply(options, node.Name, environment.ContentRootPath);
     }
@@ -66,7 +65,6 @@ internal sealed class HostSettings(
     {
         Isolate(options, "the defaults for design-time tools");
         options.Cluster = node.Name.Length > 0 ? node.Name : "design-time";
-        options.Strict = false;
         options.Sources.ConnectionKey = null;
         options.Sources.ConnectionWarning = null;
     }

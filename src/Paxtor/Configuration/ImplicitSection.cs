@@ -2,7 +2,6 @@ using System.Reflection;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
-using Paxtor.Foundation.Text;
 using Paxtor.Node;
 
 namespace Paxtor.Hosting;
@@ -12,15 +11,14 @@ namespace Paxtor.Hosting;
 /// It reads the section <c>Paxtor</c> before all of the application's callbacks.
 /// </summary>
 /// <remarks>
-/// Programs were written for releases in which that call read no section. They may bind it themselves, keep their own
-/// keys in it, or have settings there that never applied. So the callbacks first run without the section, and what they
-/// achieve by themselves is kept: a node that could start still starts, and one whose code selects a cluster keeps it.
+/// The callbacks first run without the section. If they select the voters or the engine, the node reads none of the
+/// section's <see cref="Deployment"/> settings, which could move it away from the cluster and data of their choice.
 /// </remarks>
 internal sealed class ImplicitSection(IServiceProvider services) : IOptionsFactory<PaxtorOptions>
 {
     private const string Remedy = "services.AddPaxtor(configuration, options => …)";
 
-    /// <summary>The settings that could move a node to other data, cut it off from its peers, or stop it.</summary>
+    /// <summary>The settings that could move a node to other data, or cut it off from its peers.</summary>
     private static readonly string[] Deployment =
     [
         nameof(PaxtorOptions.Quorum),
@@ -37,8 +35,9 @@ internal sealed class ImplicitSection(IServiceProvider services) : IOptionsFacto
         nameof(PaxtorOptions.CertificateKeyFile),
         nameof(PaxtorOptions.AuthorityFile),
         nameof(PaxtorOptions.RevocationFile),
-        nameof(PaxtorOptions.Strict),
     ];
+
+    private static readonly string[] EngineSections = [ConnectionStringSyntax.Etcd, "PostgreSql"];
 
     private readonly IConfigureOptions<PaxtorOptions>[] callbacks =
     [
@@ -48,14 +47,6 @@ internal sealed class ImplicitSection(IServiceProvider services) : IOptionsFacto
     private readonly string[] nodeSections = NodeRegistration.SectionsOf(services);
 
     private ConfigurationBinding Binding => new(Options.DefaultName, section, nodeSections);
-
-    /// <summary>
-    /// Whether the section has a setting that no such program knows. Then mistakes stay errors, since ignoring them
-    /// could make a tool take work.
-    /// </summary>
-    private bool HasNewSetting =>
-        section[nameof(PaxtorOptions.TakesWork)] is not null
-        || section[nameof(PaxtorOptions.MaxQueueWorkers)] is not null;
 
     public PaxtorOptions Create(string name)
     {
@@ -67,23 +58,13 @@ internal sealed class ImplicitSection(IServiceProvider services) : IOptionsFacto
         if (!section.Exists() && !hasConnectionString)
             return RunCallbacks(name, new PaxtorOptions());
 
-        PaxtorOptions ofCode = new();
-        bool codeSuffices = TryRunCallbacks(ofCode);
-        if (!codeSuffices && !SelectsCluster(ofCode))
+        if (!CodeSelectsCluster())
             return CreateAsBuilderDoes();
         try
         {
-            return CreateLeniently(ofCode);
+            return CreateWithoutDeployment();
         }
-        catch (OptionsValidationException e) when (codeSuffices && !HasNewSetting)
-        {
-            ofCode.Sources.Findings.Warnings.Add(
-                $"The node ignores the whole section {section.Path}, because it could not start with it. "
-                    + string.Join(' ', e.Failures)
-            );
-            return ofCode;
-        }
-        catch (OptionsValidationException e) when (SelectsCluster(ofCode))
+        catch (OptionsValidationException e)
         {
             string note =
                 "The code selects the voters or the engine, so the node reads no names, addresses, credentials, "
@@ -91,14 +72,6 @@ internal sealed class ImplicitSection(IServiceProvider services) : IOptionsFacto
             throw new OptionsValidationException(name, typeof(PaxtorOptions), [.. e.Failures, note]);
         }
     }
-
-    /// <summary>The defaults for Development, tests and tools name themselves as the source of their voter.</summary>
-    private static bool SelectsCluster(PaxtorOptions options) =>
-        options.Engine is not null
-        || (!options.QuorumList.IsBlank && options.QuorumList.FindOrigin().Source == SettingOrigin.Code);
-
-    private static bool IsOf(StoreEngine engine, IConfigurationSection key) =>
-        key.Path.Equals(engine.Setting, StringComparison.OrdinalIgnoreCase);
 
     private static bool Differs(PropertyInfo setting, PaxtorOptions a, PaxtorOptions b)
     {
@@ -120,40 +93,35 @@ internal sealed class ImplicitSection(IServiceProvider services) : IOptionsFacto
         return RunCallbacks(Options.DefaultName, options);
     }
 
-    /// <summary>Reads the section, and makes a warning of each key that is unknown, unreadable or withheld.</summary>
-    private PaxtorOptions CreateLeniently(PaxtorOptions ofCode)
+    /// <summary>Reads the other settings of the section, and warns of those that it withholds.</summary>
+    private PaxtorOptions CreateWithoutDeployment()
     {
         PaxtorOptions options = new();
-        bool selectsCluster = SelectsCluster(ofCode);
-        if (selectsCluster)
-            Binding.BindExcept(Deployment, options);
-        else
-            Binding.Configure(options);
-
-        SettingFindings findings = options.Sources.Findings;
-        List<string> warnings = [.. findings.Tolerated];
-        if (!HasNewSetting)
-        {
-            warnings.InsertRange(0, findings.Errors);
-            findings.Errors.Clear();
-        }
-
-        List<IConfigurationSection> unknownKeys = [.. options.Sources.UnknownKeys];
-        findings.Tolerated.Clear();
-        options.Sources.UnknownKeys.Clear();
+        Binding.BindExcept(Deployment, options);
+        List<IConfigurationSection> engineSections = options.Sources.UnknownKeys.FindAll(IsEngineSection);
+        options.Sources.UnknownKeys.RemoveAll(IsEngineSection);
         RunCallbacks(Options.DefaultName, options);
 
-        warnings.AddRange(SettingErrors.ExplainUnknownKeys(unknownKeys, options, section.Path, nodeSections));
-        List<string> withheld = selectsCluster ? FindWithheld(options) : [];
-        if (withheld.Count > 0)
-            warnings.Add(
+        string? read = options.Engine is { LacksSection: false } engine ? engine.Setting : null;
+        string[] withheld =
+        [
+            .. FindWithheld(options),
+            .. engineSections
+                .Select(static key => key.Path)
+                .Where(path => !path.Equals(read, StringComparison.OrdinalIgnoreCase)),
+        ];
+        if (withheld.Length > 0)
+            options.Sources.Findings.Warnings.Add(
                 $"The node ignores {string.Join(", ", withheld)}, because the code selects the voters or the engine. "
                     + $"Remove what is obsolete, and call {Remedy} to apply the rest. With another cluster name, "
                     + "directory or schema, the node no longer sees its earlier data."
             );
-        findings.Warnings.AddRange(warnings.Select(static warning => Secrets.Redact(warning)));
         return options;
     }
+
+    private bool IsEngineSection(IConfigurationSection key) =>
+        EngineSections.Contains(key.Key, StringComparer.OrdinalIgnoreCase)
+        && !nodeSections.Contains(key.Path, StringComparer.OrdinalIgnoreCase);
 
     /// <summary>Returns the keys that were not read, unless the code has set the same values.</summary>
     private List<string> FindWithheld(PaxtorOptions options)
@@ -183,24 +151,28 @@ internal sealed class ImplicitSection(IServiceProvider services) : IOptionsFacto
 
         if (configured.Engine is not null)
             keys.Add(connection);
-        if (options.Engine is { LacksSection: true } engine && section.GetChildren().Any(key => IsOf(engine, key)))
-            keys.Add(engine.Setting);
         return [.. keys.Distinct(StringComparer.Ordinal)];
     }
 
-    private bool TryRunCallbacks(PaxtorOptions options)
+    private bool CodeSelectsCluster()
     {
+        PaxtorOptions options = new();
         try
         {
             RunCallbacks(Options.DefaultName, options);
-            return true;
+            return SelectsCluster();
         }
 #pragma warning disable CA1031 // A callback may rely on the section. If it fails with that too, the caller sees why.
         catch (Exception)
 #pragma warning restore CA1031
         {
-            return false;
+            return SelectsCluster();
         }
+
+        // The defaults for Development, tests and tools name themselves as the source of their voter.
+        bool SelectsCluster() =>
+            options.Engine is not null
+            || (!options.QuorumList.IsBlank && options.QuorumList.FindOrigin().Source == SettingOrigin.Code);
     }
 
     /// <exception cref="OptionsValidationException">The result is invalid.</exception>

@@ -7,7 +7,8 @@ namespace Paxtor.Hosting;
 /// <summary>Reads a setting that is a text or a list. The last provider that sets it wins as a whole.</summary>
 /// <remarks>
 /// .NET merges providers key by key, and a text and each index of a list are different keys. So <c>single</c> from one
-/// file would survive the voters of the next, and a list would keep the tail of a longer one.
+/// file would survive the voters of the next, and a list would keep the tail of a longer one. Nodes whose lists differ
+/// in that way can each grant the same lock, so a provider that sets only a part of the value is refused.
 /// </remarks>
 internal sealed class LayeredList(string setting)
 {
@@ -34,39 +35,13 @@ internal sealed class LayeredList(string setting)
         LayeredList list = new(configuration.GetSection(key).Path);
         foreach (ConfigurationLayer layer in ConfigurationLayer.Read(configuration, key))
             list.Apply(layer);
-        return list.Settle(configuration.GetSection(key));
-    }
-
-    /// <param name="merged">The setting as .NET reads it, where a text hides all items.</param>
-    private SettingOrigin? Settle(IConfigurationSection merged)
-    {
-        if (error is not null)
-        {
-            // Voters in the text win, as in .NET. With 'single' there, each listed node would grant every lock.
-            if (!QuorumSetting.ListsVoters([merged.Value]))
-                throw new PaxtorConfigurationException(error);
-            return new SettingOrigin([merged.Value!], textSource) { Tolerated = error };
-        }
-
-        if (result is null || SettingText.IsSet(merged.Value))
-            return result;
-        string[] all = SettingText.Split(merged.GetChildren().Select(static item => item.Value));
-        bool mergingAddsItems = all.Length > SettingText.Split(result.Entries).Length;
-        if (!mergingAddsItems)
-            return result;
-        string mix =
-            $"{setting} from {result.Source} is incomplete without the items of earlier sources, which other nodes "
-            + $"may ignore. Set the whole list in one place: {Join(all)}.";
-        return result with
-        {
-            Merged = new SettingOrigin(all, $"{result.Source} and earlier sources") { Tolerated = mix },
-        };
+        return list.error is null ? list.result : throw new PaxtorConfigurationException(list.error);
     }
 
     private static string Join(IEnumerable<string?> entries) => string.Join(", ", SettingText.Split(entries));
 
     /// <summary>
-    /// Whether items have the indexes 0, 1, 2 and so on. Otherwise they override items of another list.
+    /// Whether items have the indexes 0, 1, 2 and so on. Otherwise they may be a part of another list.
     /// </summary>
     private static bool IsWholeList((string Key, string? Value)[] list) =>
         Enumerable
@@ -118,45 +93,32 @@ internal sealed class LayeredList(string setting)
         string[] remaining = SettingText.Split(
             items.Keys.Except(indexes, StringComparer.OrdinalIgnoreCase).Select(index => items[index])
         );
-        string? warning = null;
-        if (IsWholeList(layer.Items))
+        bool isWhole = IsWholeList(layer.Items);
+        if (!isWhole && (isText || remaining.Length > 0))
         {
-            // A variable for index 0 alone may be meant to override one item.
-            if (!layer.IsDocument && !isText && remaining.Length > 0)
-                warning =
-                    $"{setting} from {layer.Source} replaces the whole list from {itemsSource}, so the remaining items "
-                    + $"of that list are ignored: {Join(remaining)}.";
-            StartList(layer.Source);
-            error = null;
-        }
-        else if (isText)
-        {
+            string earlier = isText
+                ? $"{textSource} sets it as a string, which has no items"
+                : $"{Join(remaining)} would remain from {itemsSource}";
             error =
-                $"{layer.Source} sets individual items of {setting} ({string.Join(", ", indexes)}), but {textSource} "
-                + $"sets it as a string, which has no items. Set the whole list, starting with {setting}:0.";
-        }
-        else if (remaining.Length == 0)
-        {
-            StartList(layer.Source);
-        }
-        else
-        {
-            warning =
-                $"{setting} is a mix of two lists: {layer.Source} sets only the items {string.Join(", ", indexes)}, "
-                + $"and {Join(remaining)} remain from {itemsSource}. Set the whole list in one place.";
-            itemsSource = $"{itemsSource} and {layer.Source}";
+                $"{layer.Source} sets individual items of {setting} ({string.Join(", ", indexes)}), but {earlier}. "
+                + $"Set the whole list in one place, starting with {setting}:0.";
+            return;
         }
 
+        // A variable for index 0 alone may be meant to override one item.
+        string? warning =
+            !layer.IsDocument && !isText && remaining.Length > 0
+                ? $"{setting} from {layer.Source} replaces the whole list from {itemsSource}, so the remaining items "
+                    + $"of that list are ignored: {Join(remaining)}."
+                : null;
+        items.Clear();
         foreach ((string index, string? value) in layer.Items)
             items[index] = value;
+        itemsSource = layer.Source;
         isText = false;
         result = new SettingOrigin(Entries, itemsSource, warning);
-    }
-
-    private void StartList(string source)
-    {
-        items.Clear();
-        itemsSource = source;
+        if (isWhole)
+            error = null;
     }
 
     /// <summary>
@@ -168,8 +130,10 @@ internal sealed class LayeredList(string setting)
         string source = layer.Source;
         if (layer.IsDocument)
             items.Clear();
+        // A list that stays is still in doubt.
+        if (items.Count == 0)
+            error = null;
         isText = false;
-        error = null;
         string[] entries = Entries;
         result =
             entries.Length > 0

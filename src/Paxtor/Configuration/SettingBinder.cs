@@ -14,7 +14,7 @@ namespace Paxtor.Hosting;
 /// Nested options, such as <c>Locks</c>, need a call of their own: the trimmer keeps the properties only of a class
 /// that is a type argument here.
 /// </remarks>
-/// <param name="findings">Receives the mistakes. Those that .NET's binder skips are tolerated.</param>
+/// <param name="findings">Receives the mistakes.</param>
 /// <param name="nodeSections">The paths of the sections of named nodes, which may have the name of a setting.</param>
 internal sealed class SettingBinder(SettingFindings findings, IEnumerable<string>? nodeSections = null)
 {
@@ -110,7 +110,7 @@ internal sealed class SettingBinder(SettingFindings findings, IEnumerable<string
         if (isSingleValue)
         {
             if (children.Length > 0)
-                ReportChildOfValue(key, children[0], options, property);
+                findings.Errors.Add(ExplainChildOfValue(key, children[0], property));
             if (children.Length == 0 || key.Value is not null)
                 SetValue(options, property, key.Path, key.Value);
         }
@@ -118,35 +118,28 @@ internal sealed class SettingBinder(SettingFindings findings, IEnumerable<string
         {
             IConfigurationSection? item = Array.Find(children, static child => child.GetChildren().Any());
             if (item is not null)
-                findings.Tolerated.Add(
+                findings.Errors.Add(
                     $"{item.Path} is set as a section, but each item of {key.Path} is a single string."
                 );
         }
         else if (SettingText.IsSet(key.Value))
         {
-            findings.Tolerated.Add(
-                $"{key.Path} is a section, and takes no value. Set its settings, as {key.Path}:NAME."
-            );
+            findings.Errors.Add($"{key.Path} is a section, and takes no value. Set its settings, as {key.Path}:NAME.");
         }
     }
 
-    private void ReportChildOfValue(
+    private static string ExplainChildOfValue(
         IConfigurationSection key,
         IConfigurationSection child,
-        object options,
         PropertyInfo property
     )
     {
         string kind = property.PropertyType == typeof(string) ? "string" : "value";
         bool isIndex = char.IsAsciiDigit(child.Key.FirstOrDefault());
-        string message = isIndex
+        return isIndex
             ? $"{key.Path} is set as a list, but takes a single {kind}."
-            : $"Unknown setting '{child.Path}'. {key.Path} is no section, and takes a single {kind}.";
-        bool hasValue = key.Value is not null || property.GetValue(options) is not null;
-        if (hasValue)
-            findings.Tolerated.Add(message);
-        else
-            findings.Errors.Add(message);
+            : $"Unknown setting '{SettingText.Show(child.Path)}'. Remove it: {key.Path} is no section, and takes a "
+                + $"single {kind}.";
     }
 
     /// <summary>A blank value clears a nullable setting, and leaves a time, number or choice unchanged.</summary>

@@ -7,9 +7,10 @@ namespace Paxtor.Hosting;
 /// <summary>Combines the errors of the binder and the validator, so that a host reports them at once.</summary>
 internal static class SettingErrors
 {
-    private const string EngineHint =
+    private const string SectionHint =
         " If this section configures an engine, select that engine in code, with the method that its package "
-        + "provides, such as UsePaxtorPostgreSql() or UsePaxtorEtcd().";
+        + "provides, such as UsePaxtorPostgreSql() or UsePaxtorEtcd(). If it configures a named node, pass that name "
+        + "to AddPaxtor.";
 
     /// <summary>Returns why the node of a section cannot start. Empty if its settings are valid.</summary>
     public static List<string> Collect(PaxtorOptions options, string section, IReadOnlyList<string> nodeSections)
@@ -19,11 +20,7 @@ internal static class SettingErrors
         if (sources.ConnectionError is not null)
             return [sources.ConnectionError];
 
-        List<string> errors =
-        [
-            .. ExplainUnknownKeys(sources.UnknownKeys, options, section, nodeSections),
-            .. sources.Findings.Errors,
-        ];
+        List<string> errors = [.. ExplainUnknownKeys(options, section, nodeSections), .. sources.Findings.Errors];
         try
         {
             SettingsValidator.Validate(options).Security.Dispose();
@@ -33,9 +30,6 @@ internal static class SettingErrors
             errors.Add(InSection(e.Message, section));
         }
 
-        // What is tolerated may be the cause of another error.
-        if (options.Strict || errors.Count > 0)
-            errors.AddRange(sources.Findings.Tolerated);
         string? connectionNote = sources.ConnectionKey is null
             ? EngineSetting.IgnoredConnection(options)
             : $"The settings include those of {sources.ConnectionKey}.";
@@ -59,9 +53,8 @@ internal static class SettingErrors
                 .Replace(Named, section + ":", StringComparison.Ordinal);
     }
 
-    /// <summary>Returns an error for each of the keys that belongs to neither an engine nor another node.</summary>
-    public static IEnumerable<string> ExplainUnknownKeys(
-        IEnumerable<IConfigurationSection> keys,
+    /// <summary>Returns an error for each unknown key that belongs to neither an engine nor another node.</summary>
+    private static IEnumerable<string> ExplainUnknownKeys(
         PaxtorOptions options,
         string section,
         IReadOnlyList<string> nodeSections
@@ -75,12 +68,12 @@ internal static class SettingErrors
         // The engine's own section can be misspelt too.
         string[] engineKey = engine?.IsExclusive == true ? [ConfigurationPath.GetSectionKey(engine.Setting)] : [];
 
-        foreach (IConfigurationSection key in keys)
+        foreach (IConfigurationSection key in options.Sources.UnknownKeys)
         {
             if (!knownSections.Exists(known => IsWithin(known, key.Path)))
                 yield return SettingNames.ExplainUnknown<PaxtorOptions>(
                     key,
-                    key.Value is null ? EngineHint : "",
+                    key.Value is null ? SectionHint : "",
                     engineKey
                 );
         }

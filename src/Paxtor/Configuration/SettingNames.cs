@@ -45,7 +45,7 @@ internal static class SettingNames
         string[] valid = [.. Of<T>(), .. otherKeys];
         string? meant = Nearest(key.Key, valid) ?? FindElsewhere(key.Key);
         return meant is null
-            ? $"{error} Valid settings: {string.Join(", ", valid)}.{hint}"
+            ? $"{error} Remove it, or correct its name. Valid settings: {string.Join(", ", valid)}.{hint}"
             : $"{error} Did you mean '{meant}'?";
     }
 

@@ -7,9 +7,6 @@ namespace Paxtor.Hosting;
 /// <summary>The spellings of switches, choices, numbers and times.</summary>
 internal static class SettingParser
 {
-    /// <summary>Those that .NET's binder accepts.</summary>
-    private static readonly string[] HexPrefixes = ["#", "0x", "&h"];
-
     /// <summary>Returns the value, or null if the text is not one of this type.</summary>
     public static object? Parse(string typed, Type type)
     {
@@ -21,9 +18,9 @@ internal static class SettingParser
         if (type == typeof(TimeSpan))
             return ParseTime(text);
         if (type == typeof(long))
-            return ParseInt64(text);
+            return long.TryParse(text, CultureInfo.InvariantCulture, out long large) ? large : null;
         if (type == typeof(int))
-            return ParseInt32(text);
+            return int.TryParse(text, CultureInfo.InvariantCulture, out int number) ? number : null;
         throw new NotSupportedException($"A setting cannot have the type {type}.");
     }
 
@@ -43,18 +40,4 @@ internal static class SettingParser
 
     private static TimeSpan? ParseTime(string text) =>
         TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out TimeSpan time) ? time : DurationText.Read(text);
-
-    private static int? ParseInt32(string text)
-    {
-        long? number = ParseInt64(text);
-        return number is >= int.MinValue and <= int.MaxValue ? (int)number : null;
-    }
-
-    private static long? ParseInt64(string text)
-    {
-        string prefix = Array.Find(HexPrefixes, p => text.StartsWith(p, StringComparison.OrdinalIgnoreCase)) ?? "";
-        NumberStyles style = prefix.Length > 0 ? NumberStyles.HexNumber : NumberStyles.Integer;
-        ReadOnlySpan<char> digits = text.AsSpan(prefix.Length);
-        return long.TryParse(digits, style, CultureInfo.InvariantCulture, out long number) ? number : null;
-    }
 }

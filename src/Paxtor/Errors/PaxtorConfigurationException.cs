@@ -9,4 +9,4 @@ namespace Paxtor;
 /// <param name="message">What is wrong, and what to do.</param>
 /// <param name="innerException">The cause, or null.</param>
 public sealed class PaxtorConfigurationException(string message, Exception? innerException = null)
-    : Exception(Secrets.Redact(message), Secrets.SafeCause(innerException));
+    : Exception(VisibleText.Lines(Secrets.Redact(message)), Secrets.SafeCause(innerException));

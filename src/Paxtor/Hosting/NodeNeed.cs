@@ -23,6 +23,9 @@ internal sealed record NodeNeed(string Call, string? Cluster)
             services.Remove(placeholder);
     }
 
+    public bool IsMetBy(string[] clusters) =>
+        Cluster is null ? clusters.Length > 0 : clusters.Contains(Cluster, StringComparer.Ordinal);
+
     public IServiceCollection AddTo(IServiceCollection services) => RegistrationCheck.Add(services).AddSingleton(this);
 
     /// <summary>Also explains the missing node to code that asks for the services that call actors.</summary>

@@ -56,11 +56,10 @@ public static class PaxtorServiceCollectionExtensions
     /// <remarks>
     /// <para>If the callback selects the voters or the engine, the node takes its deployment from code alone:
     /// <c>Quorum</c>, <c>Cluster</c>, <c>Name</c>, <c>DataDirectory</c>, <c>Durability</c>, <c>Found</c>,
-    /// <c>Listen</c>, <c>Advertise</c>, the credentials, <c>Strict</c>, the engine's section and the connection string.
-    /// A warning names those that the configuration sets differently. Pass the configuration to read them too.</para>
-    /// <para>If the node could start without the section, a mistake in the section is only a warning.</para>
-    /// <para>Neither applies with <c>services.UsePaxtorPostgreSql()</c> or <c>services.UsePaxtorEtcd()</c>, where the
-    /// node reads all of its settings.</para>
+    /// <c>Listen</c>, <c>Advertise</c>, the credentials, the engine's section and the connection string. A warning
+    /// names those that the configuration sets differently. Pass the configuration to read them too.</para>
+    /// <para>With <c>services.UsePaxtorPostgreSql()</c> or <c>services.UsePaxtorEtcd()</c>, the node reads all of its
+    /// settings.</para>
     /// </remarks>
     public static IServiceCollection AddPaxtor(this IServiceCollection services, Action<PaxtorOptions> configure)
     {

@@ -15,9 +15,9 @@ public static class ProcessServiceCollectionExtensions
     /// key.
     /// </summary>
     /// <remarks>
-    /// Services are injected from a scope that lasts as long as the activation. A node that lacks one logs a warning
-    /// and leaves the actors to other nodes. With <c>Paxtor:Strict</c> it fails to start, unless the class has a
-    /// <see cref="NameOptions.Placement"/> rule.
+    /// Services are injected from a scope that lasts as long as the activation. A node that lacks one fails to start.
+    /// If the class has a <see cref="NameOptions.Placement"/> rule, the node logs a warning instead, and leaves the
+    /// actors to other nodes.
     /// </remarks>
     /// <typeparam name="TProcess">
     /// The actor class. It needs one public constructor, whose parameters are injected or marked with

@@ -28,8 +28,6 @@ internal sealed class SingletonCheck(string cluster, IServiceProvider services, 
             data[singleton.Key.ToString()] = runner.TakesWork
                 ? Describe(status)
                 : "does not run here: Paxtor:TakesWork is false";
-            if (status.Phase == SingletonPhase.LacksServices)
-                failing.Add($"{singleton} {Describe(status)}.");
             if (status.Run?.Problem is { } problem)
                 failing.Add(problem);
             if (status.Failure is { } run && (run.RetriesExhausted || status.Faults == 0 || status.Run is not null))
@@ -78,7 +76,6 @@ internal sealed class SingletonCheck(string cluster, IServiceProvider services, 
             SingletonPhase.Scheduled when status.Due is { } due => $"runs here at {due:u}, token {status.Token}",
             SingletonPhase.Scheduled => $"has no further due time, token {status.Token}",
             SingletonPhase.BackingOff => "failed here; pauses",
-            SingletonPhase.LacksServices => "cannot run here: its constructor needs a missing service",
             SingletonPhase.Stopped => "stopped",
             _ => "waits for its turn",
         };

@@ -26,7 +26,6 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
     private readonly Lock gate = new();
     private readonly TaskCompletionSource electorEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private SingletonElector? elector;
-    private volatile SingletonPhase phaseWithoutElector = SingletonPhase.Waiting;
     private bool hasBegunStop;
     private Task? stopping;
 
@@ -47,18 +46,18 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
     public PaxtorNode Node => hosted.Node;
 
     /// <summary>The state of the singleton on this node. Thread-safe.</summary>
-    public SingletonStatus Status => Volatile.Read(ref elector)?.Status ?? new SingletonStatus(phaseWithoutElector);
+    public SingletonStatus Status => Volatile.Read(ref elector)?.Status ?? new SingletonStatus(SingletonPhase.Waiting);
 
     public bool TakesWork => hosted.TakesWork;
 
     /// <exception cref="PaxtorConfigurationException">
-    /// The same service would also run on every node, or it needs a missing service and the settings are strict.
+    /// The same service would also run on every node, or it needs a missing service.
     /// </exception>
     public Task StartingAsync(CancellationToken cancellationToken)
     {
         SingletonRules.CheckNotHosted(registration, services);
         if (hosted.TakesWork)
-            SingletonRules.CheckServices(registration, services, Node.IsStrict);
+            SingletonRules.CheckServices(registration, services);
         return Task.CompletedTask;
     }
 
@@ -69,12 +68,7 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
             return;
         // Some hosts do not call StartingAsync.
         SingletonRules.CheckNotHosted(registration, services);
-        if (SingletonRules.CheckServices(registration, services, Node.IsStrict) is { } missing)
-        {
-            phaseWithoutElector = SingletonPhase.LacksServices;
-            SingletonLogMessages.LacksServices(log, registration.Key, missing);
-            return;
-        }
+        SingletonRules.CheckServices(registration, services);
 
         await Node.StartAsync(cancellationToken).ConfigureAwait(false);
         if (registration.State is { } state)

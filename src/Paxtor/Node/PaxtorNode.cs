@@ -158,9 +158,6 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// <summary>The name of the cluster in the settings.</summary>
     internal string Cluster => settings.Cluster;
 
-    /// <summary>See <see cref="PaxtorOptions.Strict"/>.</summary>
-    internal bool IsStrict => settings.Options.Strict;
-
     /// <summary>The nodes that have a session. Empty before the start.</summary>
     internal IReadOnlyCollection<Member> Members => Runtime?.Names.Members.All ?? [];
 

@@ -33,8 +33,11 @@ internal static partial class StartChecks
             LogOnLostOverridden(logger);
     }
 
-    /// <summary>Leaves the virtual actors whose constructors need a missing service to other nodes.</summary>
-    /// <exception cref="PaxtorConfigurationException">There are some, and the settings are strict.</exception>
+    /// <summary>
+    /// Refuses the actor classes whose constructors need a missing service. If this node may never have to host such a
+    /// class, it leaves the actors to other nodes instead.
+    /// </summary>
+    /// <exception cref="PaxtorConfigurationException">A class is refused.</exception>
     private static void CheckServices(NodeSettings settings, IServiceProvider? services, ILogger logger)
     {
         const string Client =
@@ -44,14 +47,16 @@ internal static partial class StartChecks
             ProcessDeclaration declared in settings.Declarations.All.OrderBy(static d => d.Name, StringComparer.Ordinal)
         )
         {
-            // Such a node may never host the class.
+            // Applications omit services, such as their database, while a tool generates their OpenAPI document.
             bool mayOnlyCall =
-                declared.Names.Placement is not null || settings.Security.Access.Role == AccessRole.Viewer;
+                declared.Names.Placement is not null
+                || settings.Security.Access.Role == AccessRole.Viewer
+                || settings.Options.Host == HostKind.DocumentTool;
             string[] missing = [.. ConstructorServices.OfActor(declared.Info, services)];
             if (missing is [])
                 continue;
             declared.LacksServices = true;
-            if (settings.Options.Strict && !mayOnlyCall)
+            if (!mayOnlyCall)
                 errors.AddRange(missing);
             else
                 LogWarning(
@@ -64,7 +69,7 @@ internal static partial class StartChecks
             throw new PaxtorConfigurationException(string.Join(Environment.NewLine, [.. errors, Client]));
     }
 
-    /// <summary>Only warns, even if the settings are strict, since queries without tracking are correct.</summary>
+    /// <summary>Only warns, since queries without tracking are correct.</summary>
     private static void CheckDbContexts(NodeSettings settings, ILogger logger)
     {
         foreach (ProcessDeclaration declared in settings.Declarations.All)

@@ -50,9 +50,6 @@ public abstract class StoreEngine
     /// <summary>The addresses of the engine's servers and their source, for the log. Null if it has none.</summary>
     internal virtual SettingOrigin? ReadServers() => null;
 
-    /// <summary>Returns the mistakes that are errors only with <see cref="PaxtorOptions.Strict"/>.</summary>
-    internal virtual IEnumerable<string> ReadTolerated() => [];
-
     /// <summary>Whether the engine would read its section of the configuration, but was not given it.</summary>
     internal virtual bool LacksSection => false;
 

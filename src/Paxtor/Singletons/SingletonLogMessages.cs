@@ -153,13 +153,6 @@ internal static partial class SingletonLogMessages
     )]
     public static partial void NeverDue(ILogger log, LockKey key, string service, Schedule schedule);
 
-    [LoggerMessage(
-        720,
-        LogLevel.Warning,
-        "The singleton {Key} cannot run on this node, and is left to others. {Cause}"
-    )]
-    public static partial void LacksServices(ILogger log, LockKey key, string cause);
-
     [LoggerMessage(772, LogLevel.Warning, "The singleton {Key} ({Service}) is passed on: the thread pool is starved.")]
     public static partial void PassedOn(ILogger log, LockKey key, string service);
 

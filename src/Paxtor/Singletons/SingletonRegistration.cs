@@ -48,15 +48,14 @@ internal static class SingletonRules
         }
     }
 
-    /// <summary>Returns why this node could never create the service, or null.</summary>
-    /// <exception cref="PaxtorConfigurationException">It could not, and the settings are strict.</exception>
-    public static string? CheckServices(SingletonRegistration registration, IServiceProvider services, bool isStrict)
+    /// <summary>Refuses a service that this node could never create.</summary>
+    public static void CheckServices(SingletonRegistration registration, IServiceProvider services)
     {
-        if (ConstructorServices.OfSingleton(registration.Service, services).ToList() is not [_, ..] missing)
-            return null;
-        return isStrict
-            ? throw new PaxtorConfigurationException(string.Join(Environment.NewLine, missing))
-            : string.Join(' ', missing);
+        const string Elsewhere =
+            "If only other nodes should run it, do not register it on this one, or set Paxtor:TakesWork to false.";
+        string[] missing = [.. ConstructorServices.OfSingleton(registration.Service, services)];
+        if (missing.Length > 0)
+            throw new PaxtorConfigurationException(string.Join(Environment.NewLine, [.. missing, Elsewhere]));
     }
 
     /// <summary>Refuses two services with the same key, because a key has only one owner.</summary>

@@ -20,9 +20,6 @@ internal enum SingletonPhase
 
     /// <summary>The singleton was stopped here.</summary>
     Stopped,
-
-    /// <summary>The node cannot create the service, and does not ask for the ownership.</summary>
-    LacksServices,
 }
 
 /// <summary>The state of a singleton on this node, for health checks.</summary>

@@ -94,23 +94,11 @@ public sealed class PaxtorOptions
     /// clusters without a restart.</para>
     /// <para>A node that was bootstrapped as <c>single</c> and lists other voters grants nothing until all of them have
     /// responded. It waits like this after every start, until its voters are changed.</para>
-    /// <para>If a later configuration source sets only some items of a list, such as <c>Paxtor__Quorum__1</c>, it
-    /// overrides those, with a warning. Items numbered consecutively from 0 replace the whole list, and no item can
-    /// override part of a string. An empty value in a file removes the setting; an empty variable removes a string, but
-    /// not a list.</para>
+    /// <para>The last configuration source that sets the voters replaces the whole list, so it must number its items
+    /// consecutively from 0. A source that overrides only some items, such as <c>Paxtor__Quorum__1</c>, stops startup.
+    /// An empty value in a file removes the setting; an empty variable removes a string, but not a list.</para>
     /// </remarks>
     public IList<string> Quorum => QuorumList;
-
-    /// <summary>
-    /// Whether likely configuration mistakes stop startup instead of logging a warning. The default is false; a named
-    /// node inherits <c>Paxtor:Strict</c>.
-    /// </summary>
-    /// <remarks>
-    /// Examples are unknown keys under <c>Processes</c>, an unusable connection string beside other settings, an
-    /// ambiguous layered list, a registration for an unknown cluster, and an actor or singleton whose constructor needs
-    /// a missing service.
-    /// </remarks>
-    public bool Strict { get; set; }
 
     /// <summary><see cref="Quorum"/>, with its source.</summary>
     internal SettingList QuorumList { get; } = [];
@@ -313,7 +301,7 @@ public sealed class PaxtorOptions
 
     /// <summary>
     /// Extra time that other nodes wait before taking over this node's locks and actors after a crash or any other loss
-    /// of its session. The range is 0 to 1 h, and the default is 0.
+    /// of its session. The default is 0. Together with <see cref="SessionTimeToLive"/>, it can be at most 1 h.
     /// </summary>
     /// <remarks>
     /// <para>A request that the node has already sent, such as a database statement, can still take effect. If a

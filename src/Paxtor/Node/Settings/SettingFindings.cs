@@ -6,17 +6,13 @@ internal sealed class SettingFindings
     /// <summary>The mistakes that prevent the start.</summary>
     public List<string> Errors { get; } = [];
 
-    /// <summary>The mistakes that are errors with <see cref="PaxtorOptions.Strict"/>, and otherwise warnings.</summary>
-    public List<string> Tolerated { get; } = [];
-
     /// <summary>What is allowed, but probably not intended.</summary>
     public List<string> Warnings { get; } = [];
 
     /// <exception cref="PaxtorConfigurationException">There are errors. The message lists them all.</exception>
-    public void ThrowIfInvalid(bool isStrict)
+    public void ThrowIfInvalid()
     {
-        List<string> errors = isStrict ? [.. Errors, .. Tolerated] : Errors;
-        if (errors.Count > 0)
-            throw new PaxtorConfigurationException(string.Join(' ', errors));
+        if (Errors.Count > 0)
+            throw new PaxtorConfigurationException(string.Join(' ', Errors));
     }
 }

@@ -9,10 +9,4 @@ internal sealed record SettingOrigin(IReadOnlyList<string> Entries, string Sourc
     public const string Code = "code";
     public const string CommandLine = "the command line";
     public const string Environment = "the environment";
-
-    /// <summary>An ambiguity that is an error only with <see cref="PaxtorOptions.Strict"/>, or null.</summary>
-    public string? Tolerated { get; init; }
-
-    /// <summary>The list as .NET merges it by index, if that is longer. For use where this one cannot work.</summary>
-    public SettingOrigin? Merged { get; init; }
 }

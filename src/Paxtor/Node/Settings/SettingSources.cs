@@ -4,8 +4,8 @@ namespace Paxtor.Node;
 
 /// <summary>Where a node's options were read, and what was wrong there. Empty if they come from code alone.</summary>
 /// <remarks>
-/// Mistakes are kept until validation, because code that runs after the binder decides what they mean: it may set
-/// <see cref="PaxtorOptions.Strict"/>, or select the engine to which an unknown section belongs.
+/// Mistakes are kept until validation, because code that runs after the binder decides what they mean: it may select
+/// the engine to which an unknown section belongs.
 /// </remarks>
 internal sealed class SettingSources
 {

@@ -18,7 +18,7 @@ internal static class SettingsValidator
 
         // The session's times, Heartbeat, and all timeouts.
         TimingSetting.Check(options, findings);
-        ProcessSetting.Check(options);
+        ProcessSetting.Check(options.Processes);
         OnLost onLost = OnLostSetting.Read(options);
         string cluster = NameSetting.ReadCluster(options);
         MembershipSetting.CheckDurability(options);
@@ -29,7 +29,6 @@ internal static class SettingsValidator
         EngineSetting.Check(options, cluster);
         TimeSpan grace = TimingSetting.Grace(options);
         SettingOrigin origin = EngineSetting.ReadServers(options, findings);
-        ApplyStrict(options, findings);
 
         // Quorum, DataDirectory and Name: first each by itself, and then together.
         MembershipSetting member = MembershipSetting.Read(options, origin, findings);
@@ -76,15 +75,5 @@ internal static class SettingsValidator
             IsSoleVoterInDevelopment = member.IsSingle && options.IsDevelopment == true,
             Warnings = findings.Warnings,
         };
-    }
-
-    /// <summary>Turns tolerated mistakes into an error or warnings. Rules that tolerate one must run first.</summary>
-    private static void ApplyStrict(PaxtorOptions options, SettingFindings findings)
-    {
-        // The host reports the binder's findings as errors itself, together with this exception.
-        findings.ThrowIfInvalid(options.Strict);
-        findings.Warnings.AddRange(
-            options.Sources.Findings.Tolerated.Union(findings.Tolerated, StringComparer.Ordinal)
-        );
     }
 }

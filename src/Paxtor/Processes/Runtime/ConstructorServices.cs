@@ -6,8 +6,8 @@ using Microsoft.Extensions.Logging;
 namespace Paxtor.Processes;
 
 /// <summary>
-/// Finds the constructor parameters of actors and singletons that cannot be injected, without creating any service.
-/// It reports only what is certain to fail.
+/// Finds the constructor parameters of actors, singletons and job handlers that cannot be injected, without creating
+/// any service. It reports only what is certain to fail.
 /// </summary>
 internal static class ConstructorServices
 {
@@ -39,6 +39,19 @@ internal static class ConstructorServices
             .Select(c => Array.FindAll(c.GetParameters(), p => !IsFirstState(c, p) && IsMissing(p, services)))
             .MinBy(static missing => missing.Length)!
             .Select(static p => $"{Subject("singleton", p)} is not a registered service. {SingletonRemedy(p)}");
+    }
+
+    /// <summary>Returns one message for each parameter of a job handler that the container cannot inject.</summary>
+    public static IEnumerable<string> OfHandler(
+        [DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] Type type,
+        IServiceProvider services
+    )
+    {
+        ParameterInfo[]? missing = type.GetConstructors()
+            .Select(c => Array.FindAll(c.GetParameters(), p => IsMissing(p, services)))
+            .MinBy(static parameters => parameters.Length);
+        return missing?.Select(static p => $"{Subject("job handler", p)} is not a registered service. {Register(p)}")
+            ?? [];
     }
 
     /// <summary>Says that a parameter of an actor class is not a service, and what to do.</summary>

@@ -232,7 +232,6 @@ public sealed partial class SecretsInErrorsTests : IDisposable
             .AddPaxtor(configuration.GetSection("Paxtor"))
             .Configure<PaxtorOptions>(options =>
             {
-                options.Strict = true;
                 if (section == "Etcd")
                     options.UseEtcd(configuration.GetSection(EtcdOptions.SectionName));
                 else if (section == "PostgreSql")

@@ -10,15 +10,7 @@ public sealed class InjectedContextTests
     {
         await using TestCluster cluster = new();
         TestLog log = new();
-        await cluster.StartNodeAsync(
-            "a",
-            static o =>
-            {
-                o.Strict = true;
-                o.Processes.Add<Stale>().Add<Fresh>();
-            },
-            log
-        );
+        await cluster.StartNodeAsync("a", static o => o.Processes.Add<Stale>().Add<Fresh>(), log);
         string warning = Assert.Single(log.Lines, static l => l.Contains("DbContext", StringComparison.Ordinal));
         Assert.Matches("^Warning: .* stale injects .*IDbContextFactory<Shop>", warning);
     }

@@ -84,36 +84,17 @@ public sealed class ConnectionStringTests
     [InlineData("Quorum=zk1,zk2;Port=2181;Password=hunter2")]
     [InlineData("etcd=http://localhost:1,Password=hunter2")]
     [InlineData($"{Voters};hunter2")]
-    public void UnusableString_IsIgnored_OnlyIfOtherSettingsNameTheVoters(string text)
-    {
-        string warning = Assert.Single(Read((Key, text), ("Paxtor:Quorum", Voters)).Warnings);
-        Assert.Matches($"{Key}.*rename it", warning);
-        Assert.DoesNotContain("hunter2", warning, StringComparison.Ordinal);
-        Assert.Throws<OptionsValidationException>(() => Read((Key, text), ("Paxtor:Quorum", "single")));
-        Assert.Throws<OptionsValidationException>(() =>
-            Read((Key, text), ("Paxtor:Quorum", Voters), ("Paxtor:Strict", "true"))
-        );
-    }
-
-    [Theory]
     [InlineData("Quorum=other@localhost:1;Zoen=west")]
     [InlineData("Qourum='other@localhost:1'")]
     [InlineData("Zone=west;Quorum=")]
     [InlineData("Etcd:Endpoints=http://localhost:1;Zoen=west")]
-    public void UnusableString_ForAnotherCluster_IsAnError(string text) =>
-        Assert.Throws<OptionsValidationException>(() => Read((Key, text), ("Paxtor:Quorum", Voters)));
-
-    [Fact]
-    public void VotersThatTheCodeAddsAgain_MayHaveAnyOrder()
+    public void UnusableString_IsAnError_EvenIfOtherSettingsNameTheVoters(string text)
     {
-        using IHost host = TestHost
-            .Builder([(Key, "a@localhost:1,b@localhost:2,c@localhost:3")])
-            .AddPaxtor(static o => o.Quorum.Add("c@localhost:3,b@localhost:2,a@localhost:1"))
-            .Build();
-        Assert.Equal(
-            3,
-            SettingText.Split(host.Services.GetRequiredService<IOptions<PaxtorOptions>>().Value.Quorum).Length
-        );
+        string error = Assert
+            .Throws<OptionsValidationException>(() => Read((Key, text), ("Paxtor:Quorum", Voters)))
+            .Message;
+        Assert.Matches($"{Key}.*rename it", error);
+        Assert.DoesNotContain("hunter2", error, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -124,10 +105,13 @@ public sealed class ConnectionStringTests
         );
 
     [Fact]
-    public void ProgramThatAddsTheVotersItself_KeepsWorking()
+    public void VotersThatTheCodeAddsAgain_AreRefused_WithBothSources()
     {
         using IHost host = TestHost.Builder((Key, Voters)).AddPaxtor(static o => o.Quorum.Add(Voters)).Build();
-        Assert.Equal([Voters], host.Services.GetRequiredService<IOptions<PaxtorOptions>>().Value.Quorum);
+        Assert.Matches(
+            $"twice.*from {Key} and code",
+            Assert.Throws<OptionsValidationException>(host.Services.GetRequiredService<ILocks>).Message
+        );
     }
 
     [Fact]

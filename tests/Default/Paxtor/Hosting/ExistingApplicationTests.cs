@@ -103,7 +103,7 @@ public sealed class ExistingApplicationTests
     [InlineData("ConnectionStrings:paxtor", "Quorum=a@x:1,b@y:1,c@z:1;SecretFile=/run/secrets/missing")]
     public async Task DocumentTool_IgnoresTheDeployment_AndRunsNoService(string key, string value)
     {
-        HostApplicationBuilder builder = TestHost.Builder((key, value), ("Paxtor:Strict", "true"));
+        HostApplicationBuilder builder = TestHost.Builder((key, value));
         builder.Services.AddClusterSingleton<Idle>("job").AddSupervisor("top", new SupervisorSpec());
         using IHost host = Build(builder, HostKind.DocumentTool);
         await host.StartAsync();
@@ -112,6 +112,17 @@ public sealed class ExistingApplicationTests
         Assert.Empty(await node.Locks.GetQueueAsync("job"));
         Assert.Null(await node.Processes.WhereIsAsync(ProcessRef.Named("top")));
         Assert.Null(node.LocalEndPoint);
+        await host.StopAsync();
+    }
+
+    [Fact]
+    public async Task DocumentTool_NeedsNoServicesOfActorsOrSingletons()
+    {
+        HostApplicationBuilder builder = TestHost.Builder();
+        builder.Services.AddProcess<MissingServiceTests.Needy>().AddClusterSingleton<MissingServiceTests.Job>("job");
+        using IHost host = Build(builder, HostKind.DocumentTool);
+        await host.StartAsync();
+        Assert.Equal(1, await host.Services.GetRequiredService<INames>().Get<ISeeded>("k").AddAsync());
         await host.StopAsync();
     }
 

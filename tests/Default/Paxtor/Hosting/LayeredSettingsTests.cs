@@ -28,15 +28,10 @@ public sealed class LayeredSettingsTests : IDisposable
     [InlineData("['A','B','C','D','E']", "['F','B','C']", "F,B,C", null)]
     [InlineData("['A','B','C','D','E']", ":0=F :1=B :2=C", "F,B,C", "are ignored: D, E")]
     [InlineData("['A','B','C']", ":0=D,E,F", "D,E,F", "are ignored: B, C")]
-    [InlineData("['A','B','C']", ":1=D", "A,D,C", "A, C remain from 1.json")]
-    [InlineData("['A','B','C','D','E']", ":3= :4=", "A,B,C", "mix of two lists")]
     [InlineData("['A','B','C']", "=", "A,B,C", "does not clear the list")]
+    [InlineData("[]", ":1=A :2=B :3=C", "A,B,C", null)]
     [InlineData("'single'", "= :0=A :1=B :2=C", "A,B,C", null)]
     [InlineData("['A','B','C']", "=D,E,F :0=D :1=E :2=F", "D,E,F", null)]
-    [InlineData("'A,B,C'", "=D,E,F :0=A", "D,E,F", "both the string")]
-    [InlineData("['A','B','C']", "[]", "A,B,C", "is incomplete")]
-    [InlineData("['A','B','C']", "null", "A,B,C", "is incomplete")]
-    [InlineData("'A,B,C'", ":1=D", "A,B,C", "sets it as a string")]
     public void LaterLayer_Wins_AndWarnsOfASurprise(string earlier, string later, string voters, string? warning)
     {
         PaxtorOptions options = Bind(Layers(earlier, later).Build().GetSection("Paxtor"));
@@ -50,6 +45,10 @@ public sealed class LayeredSettingsTests : IDisposable
 
     [Theory]
     [InlineData("'A,B,C'", "=single :0=A :1=B :2=C", "both the string 'single' and the list")]
+    [InlineData("'A,B,C'", "=D,E,F :0=A", "both the string")]
+    [InlineData("['A','B','C']", ":1=D", "would remain from 1.json")]
+    [InlineData("['A','B','C','D','E']", ":3= :4=", "Set the whole list in one place")]
+    [InlineData("['single']", "[]", "is missing")]
     [InlineData("'A,B,C'", ":1=D", "1.json sets it as a string")]
     [InlineData("'single'", ":1=A :2=B :3=C", "starting with Paxtor:Quorum:0")]
     [InlineData("['A','B','C']", "[]", "comes from 2.json")]
@@ -57,33 +56,38 @@ public sealed class LayeredSettingsTests : IDisposable
     [InlineData("'single'", "=", "comes from the command line")]
     public void Value_ThatIsAmbiguousOrRemoved_IsRefused(string earlier, string later, string message)
     {
-        IConfiguration section = Layers(earlier, later)
-            .AddCommandLine(["--Paxtor:Strict=true"])
-            .Build()
-            .GetSection("Paxtor");
+        IConfiguration section = Layers(earlier, later).Build().GetSection("Paxtor");
         OptionsValidationException error = Assert.Throws<OptionsValidationException>(() => Bind(section));
         Assert.Contains(message, error.Message, StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("'A,B,C'", "=single :0=A :1=B :2=C")]
-    [InlineData("'single'", ":1=A :2=B :3=C")]
-    [InlineData("['single']", "[]")]
-    public void DoubtfulSingle_IsRefused_AlsoWithoutStrict(string earlier, string later) =>
-        Assert.Throws<OptionsValidationException>(() => Bind(Layers(earlier, later).Build().GetSection("Paxtor")));
+    [InlineData("['D','E','F']", "D,E,F")]
+    [InlineData("=D,E,F", "D,E,F")]
+    [InlineData("=", null)]
+    [InlineData(":2=E", null)]
+    public void PartOfAList_IsSettled_OnlyByALaterWholeValue(string last, string? voters)
+    {
+        IConfiguration section = Layers("['A','B','C']", ":1=D", last).Build().GetSection("Paxtor");
+        if (voters is null)
+            Assert.Throws<OptionsValidationException>(() => Bind(section));
+        else
+            Assert.Equal(Expand(voters), string.Join(',', Bind(section).Quorum));
+    }
 
     [Theory]
-    [InlineData("D")]
-    [InlineData("B")]
-    public void Voter_WhoseFirstItemIsOverridden_KeepsTheOthers(string name)
+    [InlineData("D", "lists only this node")]
+    [InlineData("B", "is not in Paxtor:Quorum")]
+    public void Voter_WhoseFirstItemAloneIsOverridden_IsRefused(string name, string cause)
     {
-        PaxtorOptions options = Bind(Layers("['A','B','C']", ":0=D").Build().GetSection("Paxtor"), s =>
-            s.Configure<PaxtorOptions>(o =>
-                (o.Name, o.Durability, o.DataDirectory) = ($"{name}@127.0.0.1", DurabilityMode.Disk, root["data"])
+        OptionsValidationException error = Assert.Throws<OptionsValidationException>(() =>
+            Bind(Layers("['A','B','C']", ":0=D").Build().GetSection("Paxtor"), s =>
+                s.Configure<PaxtorOptions>(o =>
+                    (o.Name, o.Durability, o.DataDirectory) = ($"{name}@127.0.0.1", DurabilityMode.Disk, root["data"])
+                )
             )
         );
-        Assert.Equal(Expand("D,B,C"), string.Join(',', options.Quorum));
-        Assert.Contains("is incomplete", Assert.Single(NodeSettings.Read(options).Warnings), StringComparison.Ordinal);
+        Assert.Matches($"{cause}.*replaces the whole list from 1.json", error.Message);
     }
 
     [Fact]
@@ -124,7 +128,7 @@ public sealed class LayeredSettingsTests : IDisposable
     public void TextThatIsSetAsAList_IsRefused()
     {
         IConfigurationRoot configuration = Layers("'single'")
-            .AddCommandLine(["--Paxtor:Zone=west", "--Paxtor:Strict=true"])
+            .AddCommandLine(["--Paxtor:Zone=west"])
             .AddCommandLine(["--Paxtor:Zone:0=east"])
             .Build();
         OptionsValidationException error = Assert.Throws<OptionsValidationException>(() =>

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Paxtor.Processes;
+using Paxtor.Testing;
 
 namespace Paxtor.Tests.Hosting;
 
@@ -12,6 +13,12 @@ public sealed class MissingServiceTests
     public interface IMailer;
 
     public interface IShelf<T>;
+
+    [ProcessContract("missing.outbox")]
+    public interface IOutbox
+    {
+        Task<string> NodeAsync();
+    }
 
     [Fact]
     public async Task Host_DoesNotStart_AndNamesEachParameter()
@@ -33,12 +40,7 @@ public sealed class MissingServiceTests
     [Fact]
     public async Task NodeWithoutServices_DoesNotStart()
     {
-        PaxtorOptions options = new()
-        {
-            Strict = true,
-            Durability = DurabilityMode.Memory,
-            Quorum = { PaxtorOptions.SingleQuorum },
-        };
+        PaxtorOptions options = new() { Durability = DurabilityMode.Memory, Quorum = { PaxtorOptions.SingleQuorum } };
         options.Processes.Add<Needy>();
         PaxtorConfigurationException error = await Assert.ThrowsAsync<PaxtorConfigurationException>(() =>
             PaxtorNode.StartAsync(options)
@@ -71,6 +73,35 @@ public sealed class MissingServiceTests
         await host.StopAsync();
     }
 
+    [Fact]
+    public async Task NodeThatLacksAService_LeavesAClassWithAPlacementRuleToOthers()
+    {
+        await using TestCluster cluster = new();
+        using IHost lacking = await StartAsync("lacking", static _ => { });
+        ProcessStartException alone = await Assert.ThrowsAsync<ProcessStartException>(() => NodeOfAsync(lacking, -1));
+        Assert.Contains("AddSingleton<IMailer>", alone.Message, StringComparison.Ordinal);
+
+        using IHost able = await StartAsync("able", static s => s.AddSingleton<IMailer, Mailer>());
+        await Wait.UntilAsync(() => lacking.Services.GetRequiredService<IProcesses>().Members.Count == 2);
+        for (int key = -1; key < 20; key++)
+            Assert.Equal("able@test", await NodeOfAsync(key % 2 == 0 ? able : lacking, key));
+        await able.StopAsync();
+        await lacking.StopAsync();
+
+        async Task<IHost> StartAsync(string name, Action<IServiceCollection> add)
+        {
+            HostApplicationBuilder builder = TestHost.Builder().AddPaxtor();
+            builder.Services.AddProcess<Outbox>(static o => o.Placement = static nodes => nodes[0]);
+            add(builder.Services.AddTestCluster(cluster, name));
+            IHost host = builder.Build();
+            await host.StartAsync();
+            return host;
+        }
+
+        static Task<string> NodeOfAsync(IHost caller, int key) =>
+            caller.Services.GetRequiredService<INames>().Get<IOutbox>(key, Deadlines.PatientCalls).NodeAsync();
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -80,7 +111,7 @@ public sealed class MissingServiceTests
     private static IHost Build(Action<IServiceCollection> add)
     {
         HostApplicationBuilder builder = TestHost.Builder(TestHost.InMemory());
-        add(builder.AddPaxtor(static o => o.Strict = true).Services);
+        add(builder.AddPaxtor().Services);
         return builder.Build();
     }
 
@@ -96,6 +127,12 @@ public sealed class MissingServiceTests
 
 #pragma warning disable CS9113 // Only the parameters matter.
     public sealed class Needy(IMailer mailer, [FromKeyedServices("eu")] IMailer keyed, string customer, ILogger log);
+
+    [Process("missing.outbox")]
+    public sealed class Outbox(IMailer mailer, ProcessContext context) : IOutbox
+    {
+        public Task<string> NodeAsync() => Task.FromResult(context.Self.Node);
+    }
 
     [Process("content")]
     public sealed class Content(

@@ -120,17 +120,6 @@ public sealed class PaddedSettingsTests : IDisposable
         Assert.True(await TokenAsync(Data + "\r") > first);
     }
 
-    [Fact]
-    public async Task VariableWhoseNameBeginsWithAByteOrderMark_IsNotIgnored()
-    {
-        HostApplicationBuilder builder = TestHost.Builder([.. TestHost.InMemory(), ("\uFEFFPaxtor:Quorum", "a,b,c")]);
-        using IHost host = builder.AddPaxtor().Build();
-        OptionsValidationException error = await Assert.ThrowsAsync<OptionsValidationException>(() =>
-            host.StartAsync()
-        );
-        Assert.Contains("Paxtor:Quorum begins with a byte order mark", error.Message, StringComparison.Ordinal);
-    }
-
     private static string Pad(string form, string value) => form.Replace("{}", value, StringComparison.Ordinal);
 
     private static PaxtorOptions Options(string directory) =>

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Paxtor.Tests.Hosting;
 
-/// <summary>A registration takes effect, or is reported with the next step.</summary>
+/// <summary>A registration takes effect, or stops the start with its remedy.</summary>
 public sealed class RegistrationSlipTests
 {
     private static readonly Dictionary<string, Action<IServiceCollection>> Slips = new()
@@ -13,14 +13,34 @@ public sealed class RegistrationSlipTests
         ["with the key ''"] = static s => s.AddKeyedSingleton<IIncomingCallFilter, Denial>(""),
         ["with the key '*'"] = static s => s.AddKeyedSingleton<IIncomingCallFilter, Denial>(KeyedService.AnyKey),
         ["AddSingleton<IIncomingCallFilter, Denial>"] = static s => s.AddSingleton<Denial>(),
-        ["call filter IDenial"] = static s => s.AddSingleton<IDenial>(new Denial()),
+        ["call filter IDenial"] = static s => s.AddSingleton<IDenial>(static _ => new Denial()),
+        ["AddSingleton<IOutgoingCallFilter, OutgoingDenial>"] = static s => s.AddSingleton<object, OutgoingDenial>(),
+        ["call filter Denial"] = static s => s.AddSingleton<Denial>().AddSingleton<IIncomingCallFilter, Pass>(),
+        ["call filter Decorator"] = static s => s.AddSingleton<IIncomingCallFilter, Pass>().AddSingleton<Decorator>(),
         ["builder.AddPaxtor(\"order\")"] = static s => s.AddProcess<Seeded>(cluster: "order"),
         ["AddProcessClient<ISeeded> has no node"] = static s => s.AddProcessClient<ISeeded>("seeded", "stock"),
+    };
+
+    private static readonly Dictionary<string, Action<IServiceCollection>> Indirections = new()
+    {
+        ["parameter"] = static s => s.AddSingleton<Denial>().AddSingleton<IIncomingCallFilter, Outer>(),
+        ["type argument"] = static s => s.AddScoped<Denial>().AddSingleton<IIncomingCallFilter, Scoped<Denial>>(),
+        ["open generic"] = static s =>
+            s.AddScoped<Denial>()
+                .AddSingleton(typeof(Scoped<>))
+                .AddSingleton<IIncomingCallFilter>(static s => s.GetRequiredService<Scoped<Denial>>()),
+        ["decorated key"] = static s =>
+            s.AddKeyedSingleton<IIncomingCallFilter, Denial>("inner")
+                .AddSingleton<IIncomingCallFilter>(static s => new Decorator(
+                    s.GetRequiredKeyedService<IIncomingCallFilter>("inner")
+                )),
     };
 
     public interface IDenial : IIncomingCallFilter;
 
     public static TheoryData<string> Reports => [.. Slips.Keys];
+
+    public static TheoryData<string> IndirectionNames => [.. Indirections.Keys];
 
     [Fact]
     public async Task KeyedFilters_GuardOnlyTheirCluster()
@@ -31,7 +51,6 @@ public sealed class RegistrationSlipTests
         );
         await Assert.ThrowsAsync<CallFaultedException>(() => CallAsync(incoming, "orders"));
         Assert.Equal(1, await CallAsync(incoming, null));
-        Assert.False(incoming.Services.GetRequiredService<TestLog>().Has("No node runs"));
 
         using IHost outgoing = await StartAsync(static s =>
             s.AddKeyedSingleton<IOutgoingCallFilter, OutgoingDenial>("orders")
@@ -42,23 +61,29 @@ public sealed class RegistrationSlipTests
 
     [Theory]
     [MemberData(nameof(Reports))]
-    public async Task UnusedRegistration_IsAWarning_OrAnErrorIfStrict(string report)
+    public async Task UnusedRegistration_StopsTheStart(string report)
     {
-        using IHost host = await StartAsync(Slips[report], isStrict: false);
-        Assert.Equal(1, host.Services.GetRequiredService<TestLog>().CountOf(report));
-        Assert.Equal(1, await CallAsync(host, "orders"));
         var error = await Assert.ThrowsAsync<PaxtorConfigurationException>(() => StartAsync(Slips[report]));
         Assert.Contains(report, error.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [MemberData(nameof(IndirectionNames))]
+    public async Task FilterThatAnotherCalls_Runs(string indirection)
+    {
+        using IHost host = await StartAsync(Indirections[indirection]);
+        var error = await Assert.ThrowsAsync<CallFaultedException>(() => CallAsync(host, null));
+        Assert.Contains(nameof(UnauthorizedAccessException), error.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
-    public async Task WithoutAddPaxtor_TheHostStarts_AndEachErrorNamesIt()
+    public async Task WithoutAddPaxtor_TheHostDoesNotStart_AndEachErrorNamesIt()
     {
         HostApplicationBuilder builder = TestHost.Builder();
         builder.Services.AddProcess<Seeded>();
         using IHost host = builder.Build();
-        await host.StartAsync();
-        Assert.True(host.Services.GetRequiredService<TestLog>().Has("builder.AddPaxtor()"));
+        var error = await Assert.ThrowsAsync<PaxtorConfigurationException>(() => host.StartAsync());
+        Assert.Contains("builder.AddPaxtor()", error.Message, StringComparison.Ordinal);
         Assert.Null(host.Services.GetService<ILocks>());
         using ServiceProvider supervised = new ServiceCollection()
             .AddSupervisor("top", new SupervisorSpec())
@@ -91,12 +116,11 @@ public sealed class RegistrationSlipTests
     private static Task<int> CallAsync(IHost host, string? cluster) =>
         Assert.Single(host.Services.GetKeyedServices<INames>(cluster)).Get<ISeeded>("k").AddAsync().AsTask();
 
-    private static async Task<IHost> StartAsync(Action<IServiceCollection> add, bool isStrict = true)
+    private static async Task<IHost> StartAsync(Action<IServiceCollection> add)
     {
         HostApplicationBuilder builder = TestHost.Builder([
             .. TestHost.InMemory(),
             .. TestHost.InMemory("Paxtor:orders"),
-            ("Paxtor:Strict", $"{isStrict}"),
         ]);
         builder.Services.AddProcess<Seeded>().AddProcess<Seeded>(cluster: "orders");
         add(builder.AddPaxtor().AddPaxtor("orders").Services);
@@ -116,6 +140,31 @@ public sealed class RegistrationSlipTests
     public sealed class Denial : IDenial
     {
         public ValueTask InvokeAsync(IncomingCallContext context) => throw new UnauthorizedAccessException();
+    }
+
+    public sealed class Pass : IIncomingCallFilter
+    {
+        public ValueTask InvokeAsync(IncomingCallContext context) => context.InvokeAsync();
+    }
+
+    public sealed class Outer(Denial inner) : IIncomingCallFilter
+    {
+        public ValueTask InvokeAsync(IncomingCallContext context) => inner.InvokeAsync(context);
+    }
+
+    public sealed class Decorator(IIncomingCallFilter inner) : IIncomingCallFilter
+    {
+        public ValueTask InvokeAsync(IncomingCallContext context) => inner.InvokeAsync(context);
+    }
+
+    public sealed class Scoped<TFilter>(IServiceScopeFactory scopes) : IIncomingCallFilter
+        where TFilter : IIncomingCallFilter
+    {
+        public async ValueTask InvokeAsync(IncomingCallContext context)
+        {
+            await using AsyncServiceScope scope = scopes.CreateAsyncScope();
+            await scope.ServiceProvider.GetRequiredService<TFilter>().InvokeAsync(context);
+        }
     }
 
     public sealed class OutgoingDenial : IOutgoingCallFilter

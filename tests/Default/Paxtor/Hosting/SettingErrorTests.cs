@@ -35,7 +35,7 @@ public sealed class SettingErrorTests
     {
         PaxtorOptions options = Read(
             ("paxtor:locks:slowwait", "2m"),
-            ("Paxtor:Locks:MaxKeyBytes", "0x100"),
+            ("Paxtor:Locks:MaxKeyBytes", "256"),
             ("Paxtor:Processes:MaxWaitingBytes", "5000000000"),
             ("Paxtor:Processes:VerifyRoundTrips", "FALSE"),
             ("Paxtor:SessionRenewal", "")
@@ -66,6 +66,18 @@ public sealed class SettingErrorTests
     [InlineData("Processes:Serializer", "json", "only in code")]
     [InlineData("Processes:Serializer:Options", "json", "only in code")]
     [InlineData("Processes", "true", "is a section")]
+    [InlineData("Processes:_comment", "see the wiki", "Remove it")]
+    [InlineData("Processes:Typo:Deep:0", "1", "Remove it")]
+    [InlineData("Processes:CallTimeout", "soon", "such as 30s")]
+    [InlineData("Processes:CallTimeout", "30", "with a unit")]
+    [InlineData("Processes:MaxWaitingBytes", "64", "at least 1048576")]
+    [InlineData("Processes:VerifyRoundTrips", "yes", "true or false")]
+    [InlineData("Locks", "default", "is a section")]
+    [InlineData("Locks:MaxKeyBytes", "0x100", "a whole number")]
+    [InlineData("Cluster:_comment", "unique", "Remove it")]
+    [InlineData("SessionCrashDelay", "01:00:00", "minus Paxtor:SessionTimeToLive")]
+    [InlineData("Strict", "true", "Unknown setting 'Paxtor:Strict'. Remove it")]
+    [InlineData("orders:Quorum", "single", "pass that name to AddPaxtor")]
     [InlineData("Locks:SlowWait:Seconds", "1", "is no section")]
     [InlineData("SessionTimeToLive:0", "5s", "as a list")]
     [InlineData("Quorum:0:Name", "n1", "single string")]
@@ -74,12 +86,50 @@ public sealed class SettingErrorTests
     [InlineData("Locks:StopTimeout", "1s", "Did you mean 'Paxtor:StopTimeout'?")]
     public void WrongSetting_IsNamedWithItsRemedy(string key, string value, string remedy)
     {
-        string message = Assert
-            .Throws<OptionsValidationException>(() => Read(("Paxtor:Strict", "true"), ($"Paxtor:{key}", value)))
-            .Message;
+        string message = Assert.Throws<OptionsValidationException>(() => Read(($"Paxtor:{key}", value))).Message;
         Assert.Contains(key.Split(':')[0], message, StringComparison.Ordinal);
         Assert.Contains(remedy, message, StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("Zo\u200Bne", "west")]
+    [InlineData("Name", "n\u200B1@localhost")]
+    [InlineData("Cluster", "sh\u200Bop")]
+    public void InvisibleCharacter_IsShownInTheError(string key, string value) =>
+        Assert.Contains(
+            @"\u200b",
+            Assert.Throws<OptionsValidationException>(() => Read(($"Paxtor:{key}", value))).Message,
+            StringComparison.Ordinal
+        );
+
+    [Theory]
+    [InlineData("zone")]
+    [InlineData("found")]
+    public void Node_MayHaveTheNameOfASetting(string name)
+    {
+        using IHost host = TestHost
+            .Builder([.. TestHost.InMemory(), .. TestHost.InMemory($"Paxtor:{name}")])
+            .AddPaxtor()
+            .AddPaxtor(name)
+            .Build();
+        IOptionsMonitor<PaxtorOptions> options = host.Services.GetRequiredService<IOptionsMonitor<PaxtorOptions>>();
+        Assert.Equal(name, options.Get(name).Cluster);
+        Assert.True(options.CurrentValue is { Found: true, Zone: null });
+    }
+
+    /// <summary>Kubernetes sets the first three for a service named paxtor, and the command reads the others.</summary>
+    [Fact]
+    public void VariablesOutsideTheSection_AreNoSettings() =>
+        Assert.Equal(
+            ["single"],
+            Read(
+                ("PAXTOR_PORT", "tcp://10.0.0.1:4700"),
+                ("PAXTOR_PORT_4700_TCP_ADDR", "10.0.0.1"),
+                ("PAXTOR_SERVICE_HOST", "10.0.0.1"),
+                ("PAXTOR_QUORUM", "a@b:1"),
+                ("PAXTOR_ENGINE", "etcd")
+            ).Quorum
+        );
 
     /// <summary>Finds a setting that is added with a type which the binder cannot read.</summary>
     [Fact]

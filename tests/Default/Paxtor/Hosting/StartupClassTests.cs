@@ -135,7 +135,6 @@ public sealed class StartupClassTests
     [InlineData("Paxtor:Name", "My shop")]
     [InlineData("Paxtor:DataDirectory", "other")]
     [InlineData("Paxtor:Secret", "hunter2")]
-    [InlineData("Paxtor:Strict", "true")]
     [InlineData("ConnectionStrings:paxtor", "Quorum=d@127.0.0.1:4;Secret=hunter2")]
     public void VotersFromCode_KeepTheDeployment_AndTheIgnoredKeyIsNamed(string key, string value)
     {
@@ -146,6 +145,15 @@ public sealed class StartupClassTests
         Assert.StartsWith($"The node ignores {key}, because", warning, StringComparison.Ordinal);
         Assert.Contains("services.AddPaxtor(configuration, ", warning, StringComparison.Ordinal);
         Assert.DoesNotContain("hunter2", warning, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("Paxtor:Etcd", "Endpoints")]
+    [InlineData("Paxtor:PostgreSql", "Schema")]
+    public void VotersFromCode_IgnoreTheSectionOfAnEngine(string section, string key)
+    {
+        string warning = Assert.Single(Read(AddWithVoters, ($"{section}:{key}", "other")).Warnings);
+        Assert.StartsWith($"The node ignores {section}, because", warning, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -162,46 +170,25 @@ public sealed class StartupClassTests
     [InlineData("Paxtor:Enabled", "true")]
     [InlineData("Paxtor:Locks:Prefix", "shop")]
     [InlineData("Paxtor:RequestTimeout", "long")]
-    public void KeyOfTheApplication_IsAWarning_EvenIfStrict(string key, string value)
+    [InlineData("Paxtor:SessionTimeToLive", "30")]
+    [InlineData("Paxtor:Strict", "true")]
+    public void MistakeInTheSection_StopsANodeThatCouldStartWithoutIt(string key, string value)
     {
-        NodeSettings settings = Read(
-            static (s, c) => AddWithVoters(s.Configure<PaxtorOptions>(static o => o.Strict = true), c),
-            (key, value),
-            ("Paxtor:OnLost", "Fence")
-        );
-        Assert.Equal(OnLost.Fence, settings.Options.OnLost);
-        Assert.Contains(key, Assert.Single(settings.Warnings), StringComparison.Ordinal);
-    }
+        Assert.Contains(key, Error(AddWithVoters, (key, value)), StringComparison.Ordinal);
 
-    [Fact]
-    public async Task SectionThatWouldStopTheStart_IsIgnored_WithAWarningInTheLog()
-    {
-        HostApplicationBuilder builder = TestHost.Builder(("Paxtor:SessionTimeToLive", "30"));
-        builder.Services.AddPaxtor(static o =>
-        {
-            o.Quorum.Add("single");
-            o.Durability = DurabilityMode.Memory;
-        });
+        using TempFolder folder = new();
+        HostApplicationBuilder builder = TestHost.Builder("Development", folder.Path, (key, value));
+        builder.Services.AddPaxtor(static o => o.OnLost = OnLost.Fence);
         using IHost host = builder.Build();
-        await host.StartAsync();
-        await host
-            .Services.GetRequiredService<TestLog>()
-            .UntilAsync(
-                "ignores the whole section Paxtor, because it could not start with it. Paxtor:SessionTimeToLive"
-            );
-        await host.StopAsync();
+        Exception error = Assert.Throws<OptionsValidationException>(host.Services.GetRequiredService<ILocks>);
+        Assert.Contains(key, error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public void InDevelopment_TheSectionReplacesTheDefaults()
     {
         using TempFolder folder = new();
-        HostApplicationBuilder builder = TestHost.Builder(
-            "Development",
-            folder.Path,
-            ("Paxtor:Quorum", Voters),
-            ("Paxtor:Enabled", "true")
-        );
+        HostApplicationBuilder builder = TestHost.Builder("Development", folder.Path, ("Paxtor:Quorum", Voters));
         builder.Services.AddPaxtor(static o => o.OnLost = OnLost.Fence);
         using IHost host = builder.Build();
         Assert.Equal([Voters], host.Services.GetRequiredService<IOptions<PaxtorOptions>>().Value.Quorum);

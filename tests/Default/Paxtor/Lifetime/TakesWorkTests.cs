@@ -160,13 +160,12 @@ public sealed class TakesWorkTests : IAsyncDisposable
         }
     }
 
-    [Theory]
-    [InlineData("false")]
-    [InlineData("true")]
-    public async Task VoterWithoutTheServicesOfItsWork_Locks_IsHealthy_AndWarnsOfNothing(string strict)
+    [Fact]
+    public async Task VoterWithoutTheServicesOfItsWork_Locks_IsHealthy_AndWarnsOfNothing()
     {
-        (string, string)[] settings = [("Paxtor:TakesWork", "false"), ("Paxtor:Strict", strict)];
-        HostApplicationBuilder builder = TestHost.Builder([.. TestHost.InMemory(), .. settings]).AddPaxtor();
+        HostApplicationBuilder builder = TestHost
+            .Builder([.. TestHost.InMemory(), ("Paxtor:TakesWork", "false")])
+            .AddPaxtor();
         builder.Services.AddProcess<Clerk>().AddClusterSingleton<Chore>("job", Chore.Once);
         using IHost host = builder.Build();
         await host.StartAsync();

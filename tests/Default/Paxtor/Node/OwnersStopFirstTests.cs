@@ -120,9 +120,11 @@ public sealed class OwnersStopFirstTests
     }
 
     [Fact]
-    public async Task CrashDelay_OfAnHour_GivesTheLongestLease()
+    public async Task LongestCrashDelay_GivesTheLongestLease()
     {
-        await using PaxtorNode node = await SingleAsync(static o => o.SessionCrashDelay = TimeSpan.FromHours(1));
+        await using PaxtorNode node = await SingleAsync(static o =>
+            o.SessionCrashDelay = TimeSpan.FromHours(1) - o.SessionTimeToLive
+        );
         await using LockHandle held = await node.Locks.AcquireAsync("k", Wait.Limit);
         Coordination.LeaseId lease = node.LockService!.Sessions.Valid!.Lease;
         Assert.Equal(TimeSpan.FromHours(1), await node.OnStoreAsync(store => store.KeepAliveAsync(lease)));
@@ -132,7 +134,7 @@ public sealed class OwnersStopFirstTests
     public async Task CrashDelay_LongerThanALeaseCanBe_IsRefused()
     {
         PaxtorConfigurationException refused = await Assert.ThrowsAsync<PaxtorConfigurationException>(() =>
-            SingleAsync(static o => (o.Strict, o.SessionCrashDelay) = (true, TimeSpan.FromMinutes(59)))
+            SingleAsync(static o => o.SessionCrashDelay = TimeSpan.FromMinutes(59))
         );
         Assert.Contains("Paxtor:SessionCrashDelay", refused.Message, StringComparison.Ordinal);
         Assert.Contains("Paxtor:SessionTimeToLive", refused.Message, StringComparison.Ordinal);

@@ -60,6 +60,9 @@ internal static class CredentialCheck
     {
         if (endpoint is null)
             return;
+        // .NET takes some of them for a part of an international host name, which no other node could resolve.
+        if (SettingText.Show(endpoint) != endpoint)
+            throw new PaxtorConfigurationException($"{setting}: '{endpoint}' has an invisible character. Remove it.");
         try
         {
             security.CheckEndpoint(endpoint);

@@ -55,10 +55,6 @@ internal static class EngineSetting
         SettingOrigin origin = options.Engine?.ReadServers() ?? options.QuorumList.FindOrigin();
         if (origin.Warning is not null)
             findings.Warnings.Add(origin.Warning);
-        if (options.Engine is not null)
-            findings.Tolerated.AddRange(options.Engine.ReadTolerated());
-        if (origin.Tolerated is not null)
-            findings.Tolerated.Add(origin.Tolerated);
         return origin;
     }
 

@@ -5,37 +5,22 @@ namespace Paxtor.Node;
 /// <summary>Checks the values and the actor classes in <see cref="ProcessOptions"/>.</summary>
 internal static class ProcessSetting
 {
-    /// <summary>Replaces a wrong value from the configuration by the default, unless checks are strict.</summary>
-    /// <exception cref="PaxtorConfigurationException">Another value is wrong.</exception>
-    public static void Check(PaxtorOptions options)
+    /// <exception cref="PaxtorConfigurationException">A value is out of range.</exception>
+    public static void Check(ProcessOptions processes)
     {
-        ProcessOptions processes = options.Processes;
         long? bytes = processes.MaxWaitingBytes;
         if (bytes < 1024 * 1024)
-        {
-            Report("MaxWaitingBytes", $"{bytes}. Set it to at least 1048576 (1 MiB), or remove it.");
-            processes.MaxWaitingBytes = null;
-        }
+            throw new PaxtorConfigurationException(
+                $"Paxtor:Processes:MaxWaitingBytes is {bytes}. Set it to at least 1048576 (1 MiB), or remove it."
+            );
 
         // .NET reads a number without a unit as days.
         TimeSpan timeout = processes.CallTimeout;
         if (timeout != Timeout.InfiniteTimeSpan && (timeout <= TimeSpan.Zero || timeout >= TimeSpan.FromDays(1)))
-        {
-            Report(
-                "CallTimeout",
-                $"{timeout}. Set it to more than zero and less than a day, with a unit, such as 30s."
+            throw new PaxtorConfigurationException(
+                $"Paxtor:Processes:CallTimeout is {timeout}. Set it to more than zero and less than a day, with a "
+                    + "unit, such as 30s."
             );
-            processes.CallTimeout = CallOptions.Default.Timeout;
-        }
-
-        void Report(string name, string text)
-        {
-            string problem = $"Paxtor:Processes:{name} is {text}";
-            bool isFromCode = options.Sources.Section?[$"Processes:{name}"] is null;
-            if (options.Strict || isFromCode)
-                throw new PaxtorConfigurationException(problem);
-            options.Sources.Findings.Tolerated.Add($"{problem} Until then, the default applies.");
-        }
     }
 
     /// <exception cref="PaxtorConfigurationException">A declared class is invalid.</exception>

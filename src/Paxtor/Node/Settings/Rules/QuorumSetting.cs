@@ -51,7 +51,9 @@ internal static class QuorumSetting
             );
         string? twice = Repeated(static v => v.Name, StringComparer.Ordinal);
         if (twice is not null)
-            throw new PaxtorConfigurationException($"Paxtor:Quorum lists the voter {twice} twice.");
+            throw new PaxtorConfigurationException(
+                $"Paxtor:Quorum lists the voter {twice} twice. List each voter once."
+            );
         string? shared = Repeated(static v => v.Endpoint, StringComparer.OrdinalIgnoreCase);
         if (shared is not null)
             throw new PaxtorConfigurationException(

@@ -43,17 +43,12 @@ internal static class TimingSetting
                 + $"{Text((timeToLive - margin) / 2)}, so that one renewal can fail; a third of the TTL is typical"
         );
         Require(
-            options.SessionCrashDelay >= TimeSpan.Zero && options.SessionCrashDelay <= LargestTimeToLive,
+            options.SessionCrashDelay >= TimeSpan.Zero && options.SessionCrashDelay <= LargestTimeToLive - timeToLive,
             "SessionCrashDelay",
             options.SessionCrashDelay,
-            "it must be between zero and one hour"
+            $"it must be between zero and one hour minus Paxtor:SessionTimeToLive, which is {Text(timeToLive)}, "
+                + "because a lease lasts at most one hour"
         );
-        if (options.SessionCrashDelay > LargestTimeToLive - timeToLive)
-            findings.Tolerated.Add(
-                $"Paxtor:SessionCrashDelay, {Text(options.SessionCrashDelay)}, and Paxtor:SessionTimeToLive, "
-                    + $"{Text(timeToLive)}, add up to more than one hour, the maximum TTL of a lease, so other nodes "
-                    + "may take over before the delay has passed. Shorten one of them."
-            );
         Require(
             options.Heartbeat >= TimeSpan.FromMilliseconds(1) && options.Heartbeat <= TimeSpan.FromSeconds(30),
             "Heartbeat",

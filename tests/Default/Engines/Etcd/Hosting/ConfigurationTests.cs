@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Paxtor.Etcd.Tests.Servers;
 using Paxtor.Hosting;
@@ -130,16 +129,27 @@ public sealed class ConfigurationTests(OneMember etcd)
     }
 
     [Fact]
-    public async Task ValueForASection_IsOneWarning()
+    public async Task ValueForASection_EndsTheStart()
     {
-        TestLog log = new();
         HostApplicationBuilder builder = Builder(
-            ("Paxtor:orders:Etcd:Endpoints", etcd.Members[0].ClientUrl),
+            ("Paxtor:orders:Etcd:Endpoints", Nobody),
             ("Paxtor:orders:Etcd:Limits", "default")
         );
-        builder.AddPaxtor("orders").UsePaxtorEtcd("orders").Services.AddSingleton<ILoggerFactory>(log);
-        await HoldsAsync(builder, static s => s.GetRequiredKeyedService<ILocks>("orders"), "orders/");
-        Assert.Equal(1, log.CountOf("Paxtor:orders:Etcd:Limits is"));
+        builder.AddPaxtor("orders").UsePaxtorEtcd("orders");
+        Assert.Contains(
+            "Paxtor:orders:Etcd:Limits is a section",
+            await StartFailsAsync(builder),
+            StringComparison.Ordinal
+        );
+    }
+
+    [Fact]
+    public async Task EmptyList_OfALaterFile_RemovesTheEndpoints()
+    {
+        HostApplicationBuilder builder = Builder(("Paxtor:Etcd:Endpoints:0", Nobody));
+        builder.Configuration.AddJsonStream(new MemoryStream([.. """{"Paxtor":{"Etcd":{"Endpoints":[]}}}"""u8]));
+        builder.AddPaxtor().UsePaxtorEtcd();
+        Assert.Matches("lists 0 endpoints.*from a JSON stream", await StartFailsAsync(builder));
     }
 
     [Fact]

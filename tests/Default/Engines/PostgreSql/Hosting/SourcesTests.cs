@@ -135,7 +135,6 @@ public sealed class SourcesTests
         Assert.Contains("null or empty", With((Own, Shop)).UsePaxtorPostgreSql("").Error());
         Assert.Matches("ConnectionStrings:bd is missing.*: db", With((Named, Shop)).UsePaxtorPostgreSql("bd").Error());
         Assert.Contains("Two PostgreSQL databases", With((Own, Other)).UsePaxtorPostgreSql(Shop).Error());
-        Assert.Contains("byte order mark", With(("\uFEFF" + Own, Other), (Named, Shop)).UsePaxtorPostgreSql().Error());
         Assert.Contains(
             "the code sets 'b'",
             Builder(("Paxtor:PostgreSql:Schema", "a"))
