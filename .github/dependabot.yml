@@ -9,23 +9,12 @@ updates:
     groups:
       nuget:
         patterns: ["*"]
-    # The oldest supported versions: see Directory.Packages.props. An advisory for one fails the nightly build.
     ignore:
-      - dependency-name: Aspire.Hosting
-      - dependency-name: Cronos
-      - dependency-name: DistributedLock.Core
+      # These follow the first SDK of the target framework: see Directory.Packages.props.
       - dependency-name: FSharp.Core
       - dependency-name: Microsoft.CodeAnalysis.Analyzers
       - dependency-name: Microsoft.CodeAnalysis.CSharp
       - dependency-name: Microsoft.CodeAnalysis.CSharp.Workspaces
-      - dependency-name: Microsoft.EntityFrameworkCore.Relational
-      - dependency-name: Microsoft.Extensions.Caching.Memory
-      - dependency-name: Microsoft.Extensions.Configuration.Binder
-      - dependency-name: Microsoft.Extensions.DependencyInjection
-      - dependency-name: Microsoft.Extensions.Diagnostics.HealthChecks
-      # These have both an oldest and a current version. Raise the current one by hand.
-      - dependency-name: Npgsql
-      - dependency-name: Npgsql.EntityFrameworkCore.PostgreSQL
       # These follow the target framework.
       - dependency-name: Microsoft.AspNetCore.*
         update-types: ["version-update:semver-major"]

@@ -1,4 +1,3 @@
-using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Update;
 
 namespace Paxtor.EntityFrameworkCore;
@@ -7,8 +6,7 @@ namespace Paxtor.EntityFrameworkCore;
 /// Sets the tokens where EF Core turns entities into statements. That is after all overrides, events, interceptors and
 /// cascades, so nothing can change an entity any more.
 /// </summary>
-/// <remarks>After EF Core 8, the first interface includes the second.</remarks>
-internal sealed class FenceBatchPreparer(ICommandBatchPreparer inner) : ICommandBatchPreparer, IResettableService
+internal sealed class FenceBatchPreparer(ICommandBatchPreparer inner) : ICommandBatchPreparer
 {
     public IEnumerable<ModificationCommandBatch> BatchCommands(
         IList<IUpdateEntry> entries,
@@ -37,8 +35,8 @@ internal sealed class FenceBatchPreparer(ICommandBatchPreparer inner) : ICommand
         bool moreCommandSets
     ) => inner.CreateCommandBatches(commandSet, moreCommandSets);
 
-    public void ResetState() => (inner as IResettableService)?.ResetState();
+    public void ResetState() => inner.ResetState();
 
     public Task ResetStateAsync(CancellationToken cancellationToken = default) =>
-        inner is IResettableService service ? service.ResetStateAsync(cancellationToken) : Task.CompletedTask;
+        inner.ResetStateAsync(cancellationToken);
 }

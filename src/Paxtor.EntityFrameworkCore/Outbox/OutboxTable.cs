@@ -2,7 +2,6 @@ using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Metadata;
-using Microsoft.EntityFrameworkCore.Metadata.Builders;
 using Microsoft.EntityFrameworkCore.Storage;
 using Paxtor.JobQueues;
 using Row = System.Collections.Generic.Dictionary<string, object>;
@@ -151,16 +150,14 @@ internal sealed class OutboxTable
         IMutableProperty sequence = AddColumn(Sequence, typeof(long));
         sequence.ValueGenerated = ValueGenerated.OnAdd;
         row.SetPrimaryKey(sequence);
-        AddColumn(Id, typeof(string), OutboxRow.IdChars);
-        AddColumn(Queue, typeof(string), OutboxRow.MaxQueueChars);
+        IMutableProperty id = AddColumn(Id, typeof(string), OutboxRow.IdChars);
+        IMutableProperty queue = AddColumn(Queue, typeof(string), OutboxRow.MaxQueueChars);
         AddColumn(JobId, typeof(string), NewJob.MaxTextChars).SetIsUnicode(true);
         AddColumn(Job, typeof(byte[]));
         AddColumn(Replaces, typeof(bool));
-        AddColumn(Relayed, typeof(long));
-        // By names, since the parameters of AddIndex have other types in EF Core 11 than in 8.
-        IConventionEntityTypeBuilder builder = ((IConventionEntityType)row).Builder;
-        builder.HasIndex([Id], fromDataAnnotation: true);
-        builder.HasIndex([Relayed, Queue, Sequence], fromDataAnnotation: true);
+        IMutableProperty relayed = AddColumn(Relayed, typeof(long));
+        row.AddIndex(id);
+        row.AddIndex([relayed, queue, sequence]);
         return row;
 
         IMutableProperty AddColumn(string name, Type type, int? maxLength = null)

@@ -3,8 +3,8 @@ using Npgsql;
 namespace Paxtor.PostgreSql;
 
 /// <summary>
-/// The password and the TLS callbacks of the application's data source, which Npgsql reveals in the clone of a
-/// connection. Public members that Npgsql 8 lacks, or that are obsolete since, are found by name. Thread-safe.
+/// The password and the TLS callback of the application's data source, which Npgsql reveals in the clone of a
+/// connection. Thread-safe.
 /// </summary>
 internal sealed class ApplicationLogin(NpgsqlDataSource source, TimeProvider time)
 {
@@ -18,18 +18,10 @@ internal sealed class ApplicationLogin(NpgsqlDataSource source, TimeProvider tim
 
     public NpgsqlDataSource Source => source;
 
-    public void CopyTlsCallbacks(NpgsqlConnection connection)
+    public void CopyTlsCallback(NpgsqlConnection connection)
     {
         using NpgsqlConnection clone = Clone($"{NeverOpened};Password=none");
-        foreach (
-            var callback in new[]
-            {
-                typeof(NpgsqlConnection).GetProperty("SslClientAuthenticationOptionsCallback"),
-                typeof(NpgsqlConnection).GetProperty("ProvideClientCertificatesCallback"),
-                typeof(NpgsqlConnection).GetProperty("UserCertificateValidationCallback"),
-            }
-        )
-            callback?.SetValue(connection, callback.GetValue(clone));
+        connection.SslClientAuthenticationOptionsCallback = clone.SslClientAuthenticationOptionsCallback;
     }
 
     /// <summary>Returns null if there is none. Npgsql then looks in PGPASSWORD and libpq's file.</summary>
@@ -52,11 +44,10 @@ internal sealed class ApplicationLogin(NpgsqlDataSource source, TimeProvider tim
             return original.CloneWith(text);
         }
         // The password provider may have only an asynchronous form.
-        catch (NpgsqlException) when (typeof(NpgsqlConnection).GetMethod("CloneWithAsync") is { } method)
+        catch (NpgsqlException)
         {
-            var clone = (ValueTask<NpgsqlConnection>)method.Invoke(original, [text, CancellationToken.None])!;
 #pragma warning disable VSTHRD002 // The caller's thread exists to block.
-            return clone.AsTask().GetAwaiter().GetResult();
+            return original.CloneWithAsync(text).AsTask().GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002
         }
     }

@@ -31,7 +31,7 @@ internal static partial class ConnectionText
         "Target Session Attributes",
     ];
 
-    /// <summary>Keywords of other databases and of libpq, which are surely no part of a password.</summary>
+    /// <summary>Keywords of other databases and drivers, which are surely no part of a password.</summary>
     private static readonly string[] ForeignKeywords =
     [
         "Connect Timeout",
@@ -42,6 +42,7 @@ internal static partial class ConnectionText
         "Initial Catalog",
         "Integrated Security",
         "MultipleActiveResultSets",
+        "Multiplexing",
         "Trusted_Connection",
         "User",
     ];
@@ -74,9 +75,6 @@ internal static partial class ConnectionText
                 : Split(clean, setting)
         )
         {
-            bool isDispensable = NewerNpgsql.IsOptional(keyword, value) || NewerNpgsql.IsOfMultiplexing(keyword);
-            if (!keywords.ContainsKey(keyword) && isDispensable)
-                continue;
             if (!keywords.ContainsKey(keyword))
                 throw new PaxtorConfigurationException($"{setting} {DescribeUnknown(keyword, previous)}");
             Set(keywords, keyword, value, setting);
@@ -154,8 +152,6 @@ internal static partial class ConnectionText
     {
         if (Array.Find(ForeignKeywords, k => k.Equals(keyword, StringComparison.OrdinalIgnoreCase)) is { } foreign)
             return $"has the keyword '{foreign}', which Npgsql does not know. Write it like {Example}.";
-        if (NewerNpgsql.HasKeyword(keyword))
-            return $"has the keyword '{keyword}', which needs a newer Npgsql. Remove it, or add the package Npgsql 11.";
         string? meant = SettingNames.Nearest(keyword, CommonKeywords);
         string suggestion = meant is null ? "" : $" Did you mean '{meant}'?";
         if (IsSecret(previous))

@@ -48,7 +48,7 @@ internal static class EngineRules
             throw new PaxtorConfigurationException(
                 $"{subject} has a password, and {choice.FileSetting} is set too. Remove one of them."
             );
-        else if (keywords.SslMode < SslMode.Require && NewerNpgsql.NegotiatesDirectly(keywords))
+        else if (keywords is { SslNegotiation: SslNegotiation.Direct, SslMode: < SslMode.Require })
             throw new PaxtorConfigurationException(
                 $"{subject} has SSL Negotiation=Direct, which needs SSL Mode=Require or higher."
             );
@@ -86,11 +86,6 @@ internal static class EngineRules
     private static void CheckDataSource(EngineChoice choice, string subject)
     {
         NpgsqlConnectionStringBuilder keywords = choice.Database.Keywords;
-        if (NewerNpgsql.Multiplexes(keywords))
-            throw new PaxtorConfigurationException(
-                $"{subject} uses Multiplexing, but Paxtor needs connections of its own. Turn it off, or give Paxtor "
-                    + "a connection string instead."
-            );
         if (keywords.Pooling && keywords.MaxPoolSize < Connections)
             throw new PaxtorConfigurationException(
                 $"{subject} has Maximum Pool Size={keywords.MaxPoolSize}, but Paxtor keeps {Connections} connections "

@@ -83,17 +83,14 @@ internal sealed record EngineSettings(
         // The store asks for the primary, and Npgsql refuses this keyword for a single host.
         own.TargetSessionAttributes = null;
         own.Pooling = false;
-        if (NewerNpgsql.Multiplexes(own))
-            own[NewerNpgsql.Multiplexing] = false;
         own.Enlist = false;
         own.MaxAutoPrepare = 0;
         own.KeepAlive = 0;
         own.ApplicationName ??= "paxtor";
         if (!parts.ShouldSerialize("Timeout"))
             own.Timeout = ConnectSeconds;
-        if (own.ContainsKey(NewerNpgsql.Gss) && !parts.ShouldSerialize(NewerNpgsql.Gss))
-            own[NewerNpgsql.Gss] = "Disable";
-        own.ServerCompatibilityMode = ServerCompatibilityMode.NoTypeLoading;
+        if (!parts.ShouldSerialize("GSS Encryption Mode"))
+            own.GssEncryptionMode = GssEncryptionMode.Disable;
         if (password is not null)
         {
             own.Password = own.Passfile = null;
@@ -101,7 +98,10 @@ internal sealed record EngineSettings(
         }
 
         // The polls of a node would fill the application's traces.
-        NewerNpgsql.DisableTracing(builder);
+        builder.ConfigureTracing(static t =>
+            t.ConfigureCommandFilter(static _ => false).EnablePhysicalOpenTracing(false)
+        );
+        builder.ConfigureTypeLoading(static types => types.EnableTypeLoading(false));
         return builder.EnableArrays().EnableTransportSecurity().EnableIntegratedSecurity().Build();
     }
 }

@@ -33,9 +33,9 @@ public sealed class PostgreSqlEngineOptions
     /// <c>ConnectionStrings</c> entry. The default is <c>ConnectionStrings:paxtor</c>.
     /// </summary>
     /// <remarks>
-    /// <para>All nodes must use the same database. The node opens its own connections, and ignores the pooling and
-    /// multiplexing keywords. If several hosts are listed, it uses the primary; <c>Target Session Attributes</c> must
-    /// not ask for a standby. The limit is 16,384 characters.</para>
+    /// <para>All nodes must use the same database. The node opens its own connections, and ignores the pooling
+    /// keywords. If several hosts are listed, it uses the primary; <c>Target Session Attributes</c> must not ask for a
+    /// standby. The limit is 16,384 characters.</para>
     /// <para>After a configuration reload, the next connection uses the new password. A different host, database or
     /// user takes effect only after a restart.</para>
     /// </remarks>
@@ -47,10 +47,9 @@ public sealed class PostgreSqlEngineOptions
     /// </summary>
     /// <remarks>
     /// The node opens its own connections with the data source's password or token, TLS callbacks and role. It borrows
-    /// pooled ones instead, with a warning, if the server is full, if <c>VerifyCA</c> or <c>VerifyFull</c> has no
-    /// <c>Root Certificate</c> keyword, or if a password provider on Npgsql 8 is only asynchronous. The pool must
-    /// therefore allow three connections, without multiplexing. While the node borrows, a blocked logger of the data
-    /// source can cost it its session.
+    /// pooled ones instead, with a warning, if the server is full, or if <c>VerifyCA</c> or <c>VerifyFull</c> has no
+    /// <c>Root Certificate</c> keyword. The pool must therefore allow three connections. While the node borrows, a
+    /// blocked logger of the data source can cost it its session.
     /// </remarks>
     public NpgsqlDataSource? DataSource { get; set; }
 

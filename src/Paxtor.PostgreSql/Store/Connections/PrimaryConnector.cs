@@ -151,7 +151,7 @@ internal sealed class PrimaryConnector(EngineSettings settings, TimeProvider tim
         bool isPrimary = false;
         try
         {
-            settings.Login?.CopyTlsCallbacks(connection);
+            settings.Login?.CopyTlsCallback(connection);
             contact.BeginWait();
             connection.Open();
             contact.EndWait();

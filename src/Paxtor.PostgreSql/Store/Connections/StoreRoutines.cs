@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using Npgsql;
 using NpgsqlTypes;
@@ -243,7 +242,6 @@ internal sealed class StoreRoutines : IDisposable
     private T Execute<T>(NpgsqlCommand command, long known, Func<NpgsqlDataReader, T> parse)
     {
         Set(command, 1, known);
-        using Activity? untraced = NewerNpgsql.SuppressTracing();
         using ReplicaWait replicas = new(connection);
         T result;
         using (NpgsqlDataReader row = command.ExecuteReader())

@@ -27,9 +27,6 @@ public sealed class ReplicaWaitTests(PostgreSqlServer server) : IClassFixture<Po
     [InlineData("", "SELECT", "cancel")]
     [InlineData(Quiet, "SELECT", "cancel")]
     [InlineData(Quiet, "SELECT", "terminate")]
-#if OLDEST
-    [InlineData(";Multiplexing=true", "SELECT", "cancel")]
-#endif
     [InlineData(";Pooling=false", "ALTER ROLE postgres SET client_min_messages = error", "cancel")]
     [InlineData(";Pooling=false", "ALTER DATABASE postgres SET client_min_messages = error", "cancel")]
     [InlineData(";Pooling=false", "ALTER ROLE postgres SET synchronous_commit = local", "cancel")]
@@ -51,9 +48,6 @@ public sealed class ReplicaWaitTests(PostgreSqlServer server) : IClassFixture<Po
     [InlineData(Update, "", "cancel")]
     [InlineData(Update, Quiet, "cancel")]
     [InlineData(Update, Quiet, "terminate")]
-#if OLDEST
-    [InlineData(Update, ";Multiplexing=true", "cancel")]
-#endif
     [InlineData($"WITH u AS ({Update}) SELECT", Quiet, "cancel")]
     public async Task GuardedStatement_WhoseWaitIsInterrupted_IsNoSuccess(string sql, string options, string how)
     {

@@ -182,7 +182,6 @@ public sealed partial class LayeringTests
                             or "DistributedLock.Core"
                             or "FSharp.Core"
                             or "Microsoft.EntityFrameworkCore.Relational"
-                            or "Microsoft.Extensions.Caching.Memory"
                             or "Nerdbank.MessagePack"
                             or "Npgsql"
                         )

@@ -8,9 +8,9 @@ namespace Repository;
 public sealed class TrimmingPublishTests(PackedPackages packages)
 {
     [Theory]
-    [InlineData("PublishTrimmed", false)]
-    [InlineData("PublishAot", true)]
-    public async Task APublishedProgram_HasNoWarning_AndSharesAClusterWithAPlainOne(string setting, bool newestNpgsql)
+    [InlineData("PublishTrimmed")]
+    [InlineData("PublishAot")]
+    public async Task APublishedProgram_HasNoWarning_AndSharesAClusterWithAPlainOne(string setting)
     {
         Write(
             $"{setting}/NativeWorker.csproj",
@@ -31,7 +31,6 @@ public sealed class TrimmingPublishTests(PackedPackages packages)
                 <Compile Include="{Tree.Root}/tests/Workers/NativeWorker/*.cs" />
                 <PackageReference Include="Paxtor.AspNetCore;Paxtor.Etcd" Version="{packages.Version}" />
                 <PackageReference Include="Paxtor.PostgreSql" Version="{packages.Version}" />
-                <PackageReference Include="Npgsql" Version="11.0.0" Condition="{newestNpgsql}" />
               </ItemGroup>
             </Project>
             """

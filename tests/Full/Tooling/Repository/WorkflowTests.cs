@@ -55,7 +55,7 @@ public sealed class WorkflowTests
     }
 
     [Fact]
-    public void Dependabot_LeavesTheOldestSupportedVersions()
+    public void Dependabot_LeavesOnlyThePackagesThatFollowTheSdk()
     {
         IEnumerable<string?> dependencies = XElement
             .Parse(Tree.Read("Directory.Packages.props"))
@@ -64,8 +64,12 @@ public sealed class WorkflowTests
             .Select(static package => package.Attribute("Include")?.Value);
         JsonArray ignored = Read(".github/dependabot.yml").Find("updates.0.ignore")!.AsArray();
 
-        // NodaTime supplies the time zone rules, so it must be the newest.
-        Assert.Equal(["NodaTime"], dependencies.Except(ignored.Select(static rule => rule!.At("dependency-name"))));
+        Assert.Equal(
+            dependencies,
+            ignored
+                .Where(static rule => rule!["update-types"] is null)
+                .Select(static rule => rule!.At("dependency-name"))
+        );
     }
 
     /// <summary>The test program ignores unknown classes, so a renamed one would silently not run.</summary>

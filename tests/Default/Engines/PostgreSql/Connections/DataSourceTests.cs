@@ -27,10 +27,6 @@ public sealed class DataSourceTests(DataSourceTests.Secured secured) : IClassFix
     [InlineData("periodic provider")]
     public async Task FullPool_PreventsNoReconnection(string kind)
     {
-        Assert.SkipWhen(
-            kind == "asynchronous provider" && typeof(NpgsqlConnection).Assembly.GetName().Version!.Major < 9,
-            "Npgsql 8 gives such a password only to its pool."
-        );
         Account account = await Account.CreateAsync(server);
         string password = "first";
         bool rotates = kind is "provider" or "asynchronous provider";
@@ -62,14 +58,21 @@ public sealed class DataSourceTests(DataSourceTests.Secured secured) : IClassFix
         Array.ForEach(requests, static r => r.Dispose());
     }
 
-    [Fact]
-    public async Task CertificateCallback_DecidesForTheNodeToo()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task CertificateCallback_DecidesForTheNodeToo(bool isObsolete)
     {
         bool trusts = true;
         NpgsqlDataSourceBuilder builder = Builder(await Account.CreateAsync(server), "SSL Mode=Require");
-#pragma warning disable CS0618 // Npgsql 8 has no other.
-        builder.UseUserCertificateValidationCallback((_, _, _, _) => trusts);
+        if (isObsolete)
+#pragma warning disable CS0618 // Npgsql turns it into the other callback, which alone the node copies.
+            builder.UseUserCertificateValidationCallback((_, _, _, _) => trusts);
 #pragma warning restore CS0618
+        else
+            builder.UseSslClientAuthenticationOptionsCallback(tls =>
+                tls.RemoteCertificateValidationCallback = (_, _, _, _) => trusts
+            );
         await using NpgsqlDataSource source = builder.Build();
         await using EngineNodes nodes = new();
         trusts = false;

@@ -46,6 +46,7 @@ public sealed class ConnectionTextTests
     [InlineData("Host=db;Pasword=hunter2", "Did you mean 'Password'?")]
     [InlineData("Host=db;Shoe Size=hunter2", "unknown keyword 'shoe size'")]
     [InlineData("Server=db;Password=hunter2;Initial Catalog=shop", "'Initial Catalog', which Npgsql does not know")]
+    [InlineData("Host=db;Password=hunter2;Multiplexing=true", "'Multiplexing', which Npgsql does not know")]
     [InlineData("Server=tcp:db,1433;Password=hunter2", "invalid Host")]
     [InlineData("Database=shop;Password=hunter2", "has no Host")]
     [InlineData("Host=db,Password=hunter2", "Separate them with ';'")]
@@ -58,9 +59,7 @@ public sealed class ConnectionTextTests
     [InlineData("Host=db;SSL Mode=hunter2", "expected one of Disable")]
     [InlineData("Host=db;Target Session Attributes=hunter2", "invalid value")]
     [InlineData("Host=a,b;Target Session Attributes=standby", "only the primary")]
-#if !OLDEST
     [InlineData("Host=db;SSL Negotiation=Direct", "SSL Mode=Require")]
-#endif
     [InlineData("mysql://me:hunter2@db/shop?ssl=true", "is not a connection string")]
     [InlineData("jdbc:postgresql://db/shop?user=me&password=hunter2", "is not a connection string")]
     [InlineData("postgres://me:1/hunter2@db/shop", "write '/' as %2F")]

@@ -15,9 +15,7 @@ public sealed class ReplicaTests(PostgreSqlServer server)
 {
     [Theory]
     [InlineData("postgres://postgres@127.0.0.1:PORT/postgres?sslmode=disable")]
-    [InlineData(
-        "Host=127.0.0.1:PORT;Username=postgres;Multiplexing=true;Maximum Pool Size=1;Target Session Attributes=primary"
-    )]
+    [InlineData("Host=127.0.0.1:PORT;Username=postgres;Maximum Pool Size=1;Target Session Attributes=primary")]
     [InlineData("Host=127.0.0.1:PORT,localhost:PORT;Username=postgres;Password=unused")]
     public async Task OneSetting_GivesSharedLocks_WithoutPortOrSecret(string text)
     {

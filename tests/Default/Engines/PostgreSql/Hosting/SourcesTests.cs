@@ -179,11 +179,7 @@ public sealed class SourcesTests
 
     [Theory]
     [InlineData("Maximum Pool Size=2", "keeps 3 connections")]
-#if OLDEST
-    [InlineData("Multiplexing=true", "uses Multiplexing")]
-#else
     [InlineData("Host=127.0.0.1,127.0.0.2;Target Session Attributes=prefer-standby", "only the primary")]
-#endif
     public void DataSource_ThatCannotWork_IsRefused(string keywords, string remedy)
     {
         using NpgsqlDataSource source = NpgsqlDataSource.Create($"{Shop};Persist Security Info=true;{keywords}");
