@@ -79,7 +79,7 @@ public sealed class NewSettingTests
         NewOptions options = new();
         SettingFindings findings = new();
         new SettingBinder(findings).Bind(configuration.Build(), options);
-        findings.ThrowIfInvalid(isStrict: true);
+        findings.ThrowIfInvalid();
         return options;
     }
 
