@@ -53,19 +53,25 @@ public sealed class RevocationList
     {
         HashSet<string> found = new(StringComparer.Ordinal);
         ReadOnlySpan<char> rest = text;
-        bool any = false;
+        int blocks = 0;
         while (PemEncoding.TryFind(rest, out PemFields fields))
         {
             if (rest[fields.Label].SequenceEqual(Label))
             {
                 Read(Convert.FromBase64String(rest[fields.Base64Data].ToString()), found);
-                any = true;
+                blocks++;
             }
 
             rest = rest[fields.Location.End..];
         }
 
-        return any ? found : throw new ArgumentException($"it contains no '{Label}' PEM block.");
+        // The search skips a damaged block, whose certificates would stay valid.
+        if (blocks < text.AsSpan().Count($"BEGIN {Label}-"))
+            throw new ArgumentException(
+                $"a '{Label}' PEM block is damaged, or follows a byte order mark. Copy it again, and save the file as "
+                    + "UTF-8 without that mark."
+            );
+        return blocks > 0 ? found : throw new ArgumentException($"it contains no '{Label}' PEM block.");
     }
 
     private static void Read(byte[] der, HashSet<string> found)

@@ -294,6 +294,17 @@ public sealed class CertificateTests : IDisposable
         Assert.Contains(problem ?? "", security.ProblemAt(DateTimeOffset.UtcNow) ?? "");
     }
 
+    [Fact]
+    public void A_revocation_list_is_never_read_in_part()
+    {
+        using TempFolder folder = new();
+        string file = folder["revoked"];
+        Revoke(file, Authority("the authority"), []);
+        File.AppendAllText(file, "\n\uFEFF" + File.ReadAllText(file));
+        TransportException error = Assert.Throws<TransportException>(() => RevocationList.FromFile(file));
+        Assert.Contains("follows a byte order mark", error.Message, StringComparison.Ordinal);
+    }
+
     private static TransportSecurity Trust(X509Certificate2 own, X509Certificate2 authority, string? revoked = null) =>
         TransportSecurity.FromCertificates(own, [authority], revoked is null ? null : RevocationList.FromFile(revoked));
 
