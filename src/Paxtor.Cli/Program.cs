@@ -30,7 +30,7 @@ try
     if (args is [LockCommand.Name, ..])
         args = LockWords.Rewrite(root, args, OwnProcess.Arguments(args));
     args = CommandWords.Separate(root, args);
-    parsed = TypedOptions.Parse(root, args, parser);
+    parsed = root.Parse(args, parser);
 }
 catch (Exception e) when (e is FormatException or InvalidOperationException)
 {
@@ -84,6 +84,14 @@ if (
 )
     StandardOutput.Bytes.Install();
 int code = await parsed.InvokeAsync(invocation).ConfigureAwait(false);
+
+// The option that was refused may not be on the command line.
+if (
+    (parsed.Errors.Count > 0 || code == ExitCodes.Configuration)
+    && args is ["pool", PoolMapCommand.Name, ..]
+    && CommandWords.DefaultOptions().Any()
+)
+    Output.Warn($"the variable PARALLEL adds these options: {string.Join(' ', CommandWords.DefaultOptions())}");
 return parsed.Errors.Count > 0
     ? ExitCodes.Usage
     : StandardOutput.Bytes.ExitCodeFor(

@@ -74,8 +74,10 @@ internal sealed class EtcdSettings
         };
     }
 
+    /// <summary>With a typographic dash, it would be the valid URL of another host.</summary>
     private static Uri? ReadEndpoint(string text) =>
-        Uri.TryCreate(text, UriKind.Absolute, out Uri? uri)
+        Ascii.IsValid(text)
+        && Uri.TryCreate(text, UriKind.Absolute, out Uri? uri)
         && uri is { Scheme: "http" or "https", Host.Length: > 0, AbsolutePath: "/", UserInfo: "" }
             ? uri
             : null;
@@ -87,7 +89,7 @@ internal sealed class EtcdSettings
                 ? $"Paxtor:Etcd:Endpoints contains a user name in the URL of '{Secrets.Redact(login).Split('@')[^1]}'."
                     + " Set Paxtor:Etcd:UserName and Paxtor:Etcd:PasswordFile instead."
                 : $"'{url}' in Paxtor:Etcd:Endpoints is not a valid etcd client URL. Use 'https://host:port' or "
-                    + "'http://host:port'."
+                    + $"'http://host:port'.{TypedText.Hint(url)}"
         );
 
     /// <summary>
@@ -134,7 +136,7 @@ internal sealed class EtcdSettings
     private static RenewedFiles<string> ReadPasswordFile(string file, ILogger logger) =>
         new(
             "password",
-            () => [SettingFile.ReadSecret("Paxtor:Etcd:PasswordFile", file)],
+            () => [SettingFile.ReadPassword("Paxtor:Etcd:PasswordFile", file)],
             static texts => texts[0]!.TrimEnd('\r', '\n'),
             logger
         );

@@ -122,8 +122,6 @@ public sealed partial class WorkerPool : JobPool, IAsyncDisposable
             ? HostList.Check(set)
             : HostsFile.Read(options.HostsFile);
         ILogger log = (loggerFactory = GuardedLoggerFactory.Of(loggerFactory)).CreateLogger("Paxtor.Pool");
-        if (NearbyProgram.FindRemoteShell(options.RemoteShell) is { } nearby)
-            LogNearbyShell(log, options.RemoteShell, nearby);
         // Without a home directory, .NET has no place for certificates either, and its error would be less clear.
         if (hosts.Any(static h => h.IsHere))
             _ = UserHome.Directory();
@@ -259,13 +257,6 @@ public sealed partial class WorkerPool : JobPool, IAsyncDisposable
         await pool.Stopped.ConfigureAwait(false);
         Masters.TryRemove(new(pool.Name, pool));
     }
-
-    [LoggerMessage(
-        EventId = 527,
-        Level = LogLevel.Warning,
-        Message = "The remote shell '{Program}' is not in PATH; using {File}. Set PoolOptions.RemoteShell to its path."
-    )]
-    private static partial void LogNearbyShell(ILogger log, string program, string file);
 
     [LoggerMessage(
         EventId = 528,

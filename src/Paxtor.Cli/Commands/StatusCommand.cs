@@ -38,6 +38,7 @@ internal static class StatusCommand
         {
             Description = "How long to wait for voters that do not respond. Default: 3.",
             DefaultValueFactory = static _ => 3,
+            CustomParser = static result => Seconds.Parse(result) ?? 0,
             HelpName = "seconds",
         };
         Option<bool> json = Output.JsonOption();
@@ -47,10 +48,7 @@ internal static class StatusCommand
         {
             CommandSources sources = ProjectSettings.Load(parsed);
             PaxtorOptions options = ClusterOptions.ReadClient(sources);
-            if (options.Quorum.Count > 0 && EngineOptions.IsEtcdByVariable(sources))
-                Output.Warn("PAXTOR_ENGINE is 'etcd', but voters are given; asking those. Add --engine quorum.");
-            else
-                EngineOptions.Apply(sources, options);
+            EngineOptions.Apply(sources, options);
             return client.RunAsync(parsed, options, audit: false, cancellationToken, async call =>
             {
                 TimeSpan timeout = Seconds.ToTime("--timeout", parsed.GetValue(wait));

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.CommandLine.Parsing;
 using Microsoft.Extensions.Logging;
 using Paxtor.Cli.Printing;
 using Paxtor.Node;
@@ -36,17 +35,6 @@ internal sealed class Client
         Func<ClientCall, Task<int>> action
     )
     {
-        CommandResult parent = (CommandResult)parsed.CommandResult.Parent!;
-        if (parent.Children.OfType<OptionResult>().FirstOrDefault(static o => !o.Implicit) is { Option: var early })
-        {
-            string slip =
-                $"{early.Name} has no effect before '{parsed.CommandResult.Command.Name}'. Put it after that word.";
-            // The other commands have accepted this in a release.
-            if (parent.Command.Name == "sessions")
-                throw new CommandException(ExitCodes.Usage, slip);
-            Output.Warn(slip);
-        }
-
         CommandSources sources = ProjectSettings.Load(parsed);
         PaxtorOptions options = ClusterOptions.ReadToAsk(sources);
         EngineOptions.Apply(sources, options, use);

@@ -69,6 +69,6 @@ internal enum SettingSyntax
     /// <summary>True or false. The variable also takes 1, yes and on, and their opposites.</summary>
     Boolean,
 
-    /// <summary>Off, unless the flag or the variable turns it on. A malformed variable only causes a warning.</summary>
+    /// <summary>Off, unless the flag or the variable turns it on.</summary>
     OptIn,
 }

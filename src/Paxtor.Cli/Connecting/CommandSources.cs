@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Globalization;
 using System.Reflection;
 using Paxtor.Cli.Parsing;
-using Paxtor.Cli.Printing;
 using Paxtor.Foundation.Text;
 using Paxtor.Hosting;
 using Paxtor.Node;
@@ -93,18 +92,8 @@ internal sealed class CommandSources(ParseResult parsed)
     private static string? ReadVariable(CommandSetting setting) =>
         setting.Variable is null ? null : Variables.ReadExact(setting.Variable);
 
-    private bool ReadOptIn(CommandSetting setting, string? fallback)
-    {
-        try
-        {
-            return ReadFlag<bool>(setting) || ParseBoolean(setting, fallback) == true;
-        }
-        catch (PaxtorConfigurationException e)
-        {
-            Output.Warn($"{e.Message} Using false.");
-            return false;
-        }
-    }
+    private bool ReadOptIn(CommandSetting setting, string? fallback) =>
+        ReadFlag<bool>(setting) || ParseBoolean(setting, fallback) == true;
 
     private TimeSpan? ReadSeconds(CommandSetting setting)
     {

@@ -1,5 +1,4 @@
 using Npgsql;
-using Paxtor.Cli.Printing;
 using Paxtor.Etcd;
 using Paxtor.PostgreSql;
 
@@ -22,16 +21,12 @@ internal static class EngineOptions
     public static string? ReadName(CommandSources sources) =>
         Canonical(sources.Read(CommandSettings.Engine)?.ToLowerInvariant());
 
-    /// <summary>Whether only the environment chooses etcd, and the command line says nothing of an engine.</summary>
-    public static bool IsEtcdByVariable(CommandSources sources) =>
-        ReadName(sources) == Etcd && !CommandSettings.OfEngines.Any(sources.IsOnCommandLine);
-
     /// <summary>Sets the engine that the sources choose.</summary>
     public static void Apply(CommandSources sources, PaxtorOptions options, ClusterUse use = ClusterUse.Reads)
     {
         string name = ReadName(sources) ?? Quorum;
         if (!IsKnown(name))
-            ReportUnknown(name, options);
+            throw new PaxtorConfigurationException($"PAXTOR_ENGINE is '{name}'; expected quorum, etcd or postgres.");
         RefuseFlagsOfOtherEngines(sources, name);
         if (name == Postgres)
             UsePostgres(sources, options, use);
@@ -80,17 +75,6 @@ internal static class EngineOptions
         options.UseEtcd(etcd);
     }
 
-    private static void ReportUnknown(string name, PaxtorOptions options)
-    {
-        string problem = $"PAXTOR_ENGINE is '{name}'; expected quorum, etcd or postgres.";
-        // With the settings of two engines, a guess could take a lock in the wrong cluster.
-        bool hasOtherEngine =
-            CommandSettings.EtcdEndpoints.IsInEnvironment || CommandSettings.PostgresConnection.IsInEnvironment;
-        if (options.Quorum.Count == 0 || hasOtherEngine)
-            throw new PaxtorConfigurationException(problem);
-        Output.Warn($"{problem} Using quorum.");
-    }
-
     private static void RefuseFlagsOfOtherEngines(CommandSources sources, string name)
     {
         CommandSetting? ofEtcd = Array.Find(CommandSettings.OfEtcd, sources.IsOnCommandLine);
@@ -103,10 +87,9 @@ internal static class EngineOptions
             throw new PaxtorConfigurationException(
                 $"{ofPostgres.Flag} is for PostgreSQL, but the engine is '{name}': use --engine postgres."
             );
-        // The embedded quorum ignores etcd's other flags, on which existing scripts may rely.
-        if (name != Etcd && sources.IsOnCommandLine(CommandSettings.EtcdEndpoints))
+        if (name == Quorum && ofEtcd is not null)
             throw new PaxtorConfigurationException(
-                $"--endpoints applies only to etcd, but the engine is '{name}': add --engine etcd."
+                $"{ofEtcd.Flag} applies only to etcd, but the engine is '{name}': add --engine etcd."
             );
     }
 }

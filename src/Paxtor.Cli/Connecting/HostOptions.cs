@@ -17,7 +17,7 @@ internal sealed class HostOptions
         HelpName = "host[:count]",
     };
 
-    private readonly Option<string?> file = new("--hosts", "--hosts-file", "-f")
+    private readonly Option<string?> file = new("--hosts", "-f")
     {
         Description = "The hosts file, or - for standard input.",
         HelpName = "file",
@@ -37,16 +37,11 @@ internal sealed class HostOptions
         HelpName = "file",
     };
 
-    private readonly Option<string?> shell = new("--remote-shell")
-    {
-        Description = "The program used to run commands on other hosts. Default: ssh.",
-        HelpName = "program",
-    };
-
     private readonly Option<string?> ssh = new("--ssh")
     {
         Description =
-            "Like --remote-shell, but a command with options, such as 'ssh -i key'. Default for logins: $PARALLEL_SSH.",
+            "The command that runs commands on other hosts, such as 'ssh -i key'. Default: ssh, or for logins "
+            + "$PARALLEL_SSH.",
         HelpName = "command",
     };
 
@@ -62,7 +57,7 @@ internal sealed class HostOptions
     /// <summary>Adds the options to a command.</summary>
     public void AddTo(Command command)
     {
-        foreach (Option option in (Option[])[hosts, file, logins, loginFiles, shell, ssh, master])
+        foreach (Option option in (Option[])[hosts, file, logins, loginFiles, ssh, master])
             command.Add(option);
     }
 
@@ -137,9 +132,7 @@ internal sealed class HostOptions
 
     private SshLogins ReadLogins(ParseResult parsed)
     {
-        string? command = parsed.GetValue(shell) is null
-            ? parsed.GetValue(ssh) ?? Environment.GetEnvironmentVariable("PARALLEL_SSH")
-            : null;
+        string? command = parsed.GetValue(ssh) ?? Environment.GetEnvironmentVariable("PARALLEL_SSH");
         SshLogins read = new(
             string.IsNullOrWhiteSpace(command) ? null : SshCommand.Parse(command),
             ShellOf(parsed),
@@ -155,13 +148,10 @@ internal sealed class HostOptions
     private RemoteShell ShellOf(ParseResult parsed)
     {
         PoolOptions defaults = new();
-        string? program = SettingText.CleanPath(parsed.GetValue(shell));
         string? command = parsed.GetValue(ssh);
-        if (string.IsNullOrWhiteSpace(command))
-            return new RemoteShell(program ?? defaults.RemoteShell, defaults.RemoteShellArguments);
-        return program is null
-            ? SshCommand.Parse(command)
-            : throw new PaxtorConfigurationException("--ssh and --remote-shell both set the remote shell. Use one.");
+        return string.IsNullOrWhiteSpace(command)
+            ? new RemoteShell(defaults.RemoteShell, defaults.RemoteShellArguments)
+            : SshCommand.Parse(command);
     }
 
     private static string NameOf(string path) => path == "-" ? "standard input" : path;

@@ -1,5 +1,6 @@
 using System.CommandLine.Parsing;
 using System.Globalization;
+using Paxtor.Foundation.Text;
 
 namespace Paxtor.Cli.Parsing;
 
@@ -14,16 +15,14 @@ internal static class Seconds
         if (seconds is null)
             result.AddError(
                 $"{((OptionResult)result.Parent!).Option.Name} is '{text}'; expected seconds, such as 2.5."
+                    + TypedText.Hint(text)
             );
         return seconds;
     }
 
-    /// <summary>A point is a decimal point in every culture: the parser would read 0.5 as 5 under de-DE.</summary>
+    /// <summary>Takes no thousands separators: the parser's own conversion would read 0,5 as 5.</summary>
     public static double? ParseNumber(string text) =>
-        double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number)
-        || double.TryParse(text, NumberStyles.Float, CultureInfo.CurrentCulture, out number)
-            ? number
-            : null;
+        double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number) ? number : null;
 
     /// <summary>Returns a time that was given in seconds.</summary>
     /// <exception cref="PaxtorConfigurationException">The time is negative, or longer than a year.</exception>

@@ -61,7 +61,7 @@ internal static class Spelling
     }
 
     /// <summary>Whether two words are equal but for a slip or two, the fewer the shorter they are.</summary>
-    public static bool IsTypo(string a, string b)
+    private static bool IsTypo(string a, string b)
     {
         int most =
             a.Length < 4 ? 0

@@ -74,6 +74,8 @@ internal sealed class ChildCommand(IReadOnlyList<string> command, IReadOnlyDicti
     /// <summary>Says that a command cannot be started, and returns the exit code for that.</summary>
     public static int CannotRun(string program, int error, string reason)
     {
+        if (error == NoSuchFile && Path.GetFileName(program) == program && File.Exists(program))
+            reason = $"it is not in PATH. For the file in this directory, write ./{program}";
         Console.Error.WriteLine(Output.Diagnostic(CannotRunMessage(program, reason)));
         return CannotRunCode(error);
     }

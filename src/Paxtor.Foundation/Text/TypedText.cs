@@ -2,25 +2,10 @@ using System.Globalization;
 
 namespace Paxtor.Foundation.Text;
 
-/// <summary>
-/// Undoes what word processors, web pages and input methods do to a value with an ASCII syntax, such as a schedule, a
-/// number or an address. Not for keys, paths or passwords, in which every character counts.
-/// </summary>
+/// <summary>Handles the values that people type: settings, options and schedules.</summary>
 internal static class TypedText
 {
-    /// <summary>A longer text is left to its parser, unchanged.</summary>
-    private const int MaxLength = 4096;
-
-    /// <summary>Returns the value without padding, and with ASCII dashes and quotes and single spaces.</summary>
-    public static string Clean(string text)
-    {
-        if (text.Length > MaxLength)
-            return text;
-        string plain = Unpad(string.Concat(text.Select(Plain))) ?? "";
-        return string.Join(' ', plain.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
-    }
-
-    /// <summary>Removes only the padding and enclosing quotes. Null if nothing else is left.</summary>
+    /// <summary>Removes the padding and quotes that environment files leave. Null if nothing else is left.</summary>
     public static string? Unpad(string? text)
     {
         ReadOnlySpan<char> value = Trim(text);
@@ -29,17 +14,17 @@ internal static class TypedText
         return value.IsEmpty ? null : value.ToString();
     }
 
-    private static char? Plain(char c) =>
-        (c, char.GetUnicodeCategory(c)) switch
-        {
-            (_, UnicodeCategory.Format) => null,
-            (_, UnicodeCategory.DashPunctuation) or ('−', _) => '-',
-            ('“' or '”' or '„' or '«' or '»', _) => '"',
-            ('‘' or '’' or '‚' or '`', _) => '\'',
-            ('∗', _) => '*',
-            (>= '！' and <= '～', _) => (char)(c - '！' + '!'), // full-width forms
-            _ => c,
-        };
+    /// <summary>
+    /// Returns a sentence, after a space, for the error about a value with an ASCII syntax: a typographic dash or a
+    /// no-break space looks right when the value is quoted. Empty if the value is ASCII.
+    /// </summary>
+    public static string Hint(string text)
+    {
+        int at = text.AsSpan().IndexOfAnyExceptInRange('\0', '\x7F');
+        return at < 0
+            ? ""
+            : $" Its character {at + 1} is U+{(int)text[at]:X4}, which is not ASCII: type it instead of pasting it.";
+    }
 
     private static ReadOnlySpan<char> Trim(ReadOnlySpan<char> text)
     {

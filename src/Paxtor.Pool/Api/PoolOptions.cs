@@ -30,8 +30,7 @@ public sealed class PoolOptions
 
     /// <summary>
     /// The path of the file that lists the worker hosts. The default is the first <c>.hosts.paxtor</c> or
-    /// <c>.hosts.erlang</c> in the working directory, the home directory or the program's directory, and otherwise
-    /// Notepad's <c>.hosts.paxtor.txt</c>.
+    /// <c>.hosts.erlang</c> in the working directory, the home directory or the program's directory.
     /// </summary>
     /// <remarks>
     /// <para>Each line has a host and optionally its slots and other resources, such as

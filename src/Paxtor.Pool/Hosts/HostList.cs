@@ -1,4 +1,5 @@
 using System.Buffers;
+using Paxtor.Foundation.Text;
 using Paxtor.Node;
 using Paxtor.Transport;
 
@@ -68,7 +69,7 @@ internal sealed class HostList
         int at = host.Name.IndexOf('@', StringComparison.Ordinal);
         string name = host.Name[(at + 1)..];
         if (name.Length > NodeName.MaxHostChars || !IsWord(name) || (at >= 0 && !IsWord(host.Name[..at])))
-            return $"'{SettingText.Show(host.Name)}' is not a valid host name or address.";
+            return $"'{SettingText.Show(host.Name)}' is not a valid host name or address.{TypedText.Hint(host.Name)}";
         if (host.Slots is < 1 or > MaxSlots)
             return $"{host.Slots} slots on {host.Name}: expected 1 to {MaxSlots}.";
         if (host.Workers is < 1 or > MaxWorkers)

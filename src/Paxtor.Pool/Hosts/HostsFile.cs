@@ -1,4 +1,3 @@
-using System.Text;
 using Paxtor.Foundation.Text;
 
 namespace Paxtor.Pool.Hosts;
@@ -36,8 +35,6 @@ internal static class HostsFile
     public static string Find(string? set, IReadOnlyList<string> directories) =>
         set
         ?? Search(directories)
-        // Notepad appends this to a name with an extension that it does not know, and Explorer hides it.
-        ?? directories.Select(static d => Path.Combine(d, Names[0] + ".txt")).FirstOrDefault(File.Exists)
         ?? throw new PoolException(
             $"No hosts file found: looked for {string.Join(" or ", Names)} in "
                 + $"{string.Join(", then in ", directories)}. List the hosts there, one per line, or set "
@@ -74,30 +71,17 @@ internal static class HostsFile
         if (bytes.Length > MaxBytes)
             throw new PoolException($"{path} is larger than {MaxBytes} bytes, so it is not a hosts file.");
         bytes.Position = 0;
-        using StreamReader reader = new(bytes, Encoding.UTF8);
-        string text = reader.ReadToEnd();
-        return text.IndexOf('\0', StringComparison.Ordinal) is >= 0 and var at
-            ? throw new PoolException(
-                $"{path}, line {text.AsSpan(0, at).Count('\n') + 1}: a null byte, so the file is binary, or UTF-16 "
-                    + "without a byte order mark. Save it as UTF-8 text."
-            )
-            : text;
+        try
+        {
+            return TextFile.ReadAll(bytes, path, MaxBytes);
+        }
+        catch (InvalidDataException e)
+        {
+            throw new PoolException(e.Message, e);
+        }
     }
 
-    /// <summary>
-    /// Splits a text at any line end. Blanks of all kinds become spaces, and invisible characters are removed, such as
-    /// the byte order marks of files that were concatenated.
-    /// </summary>
+    /// <summary>Splits a text at any line end, and replaces tabs by spaces.</summary>
     public static string[] Lines(string text) =>
-        [
-            .. text.ReplaceLineEndings("\n")
-                .Split('\n')
-                .Select(static line =>
-                    string.Concat(
-                            line.Where(static c => c is not ('\uFEFF' or '\u200B' or '\u001A'))
-                                .Select(static c => char.IsWhiteSpace(c) ? ' ' : c)
-                        )
-                        .Trim()
-                ),
-        ];
+        text.ReplaceLineEndings("\n").Replace('\t', ' ').Split('\n', StringSplitOptions.TrimEntries);
 }

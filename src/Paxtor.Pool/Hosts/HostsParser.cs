@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
+using Paxtor.Foundation.Text;
 using Paxtor.Node;
 
 namespace Paxtor.Pool.Hosts;
@@ -73,6 +74,8 @@ internal sealed partial class HostsParser(string path)
             string line = WithoutComment(whole);
             if (line.Length == 0)
                 continue;
+            if (TypedText.Hint(line) is [_, ..] hint)
+                throw Error($"'{line}' cannot be read.{hint}");
             if (expected == Expected.TermOrDot)
                 expected = line[0] == '.' ? Expected.Dot : Expected.Term;
             if (expected != Expected.Term || ErlangLine().IsMatch(line))

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Paxtor.Foundation.Text;
 using Paxtor.Node;
 using Paxtor.Pool.Platform;
 
@@ -109,6 +110,9 @@ internal sealed partial class SshLogins(RemoteShell? chosen, RemoteShell ofPool,
         string target = login[(space + 1)..];
         if (target.LastIndexOf('@') is > 0 and var at && target.AsSpan(0, at).Contains(':'))
             return "a password in a login is not supported. Use a key, or --ssh 'sshpass -e ssh'.";
+        // After an invisible character, a comment would be a command and a host.
+        if (text.EnumerateRunes().Any(VisibleText.IsHidden))
+            return $"'{text}' has an invisible character. Delete it, or type a plain space.";
         (string name, string? port) = PortAfterAddress().Match(target) is { Success: true } address
             ? (HostsParser.WithoutBrackets(address.Groups["host"].Value), address.Groups["port"].Value)
             : HostsParser.SplitAtColon(target);

@@ -27,7 +27,6 @@ internal sealed class WorkerStarter
 
     private readonly JobCulture culture = JobCulture.Current;
     private readonly PoolOptions options;
-    private readonly string remoteShell;
     private readonly CopyProgress copies;
     private readonly ProgramUploads uploads;
     private readonly TimeProvider time;
@@ -51,7 +50,6 @@ internal sealed class WorkerStarter
         this.pending = pending ?? new PendingStarts();
         this.time = time ?? BootTimeProvider.Instance;
         this.copies = copies ?? new CopyProgress(this.time, log);
-        remoteShell = NearbyProgram.FindRemoteShell(options.RemoteShell) ?? options.RemoteShell;
         uploads = new ProgramUploads(options, this.copies);
         // The limit of a start must leave time for another tunnel.
         TimeSpan shorter = options.MasterGrace < options.StartTimeout ? options.MasterGrace : options.StartTimeout;
@@ -314,7 +312,7 @@ internal sealed class WorkerStarter
         );
     }
 
-    private RemoteShell ShellOf(PoolHost host) => host.Shell ?? new(remoteShell, options.RemoteShellArguments);
+    private RemoteShell ShellOf(PoolHost host) => host.Shell ?? new(options.RemoteShell, options.RemoteShellArguments);
 
     /// <summary>Sends the worker its settings.</summary>
     /// <returns>The first message of the shell, if it came before the worker had joined.</returns>

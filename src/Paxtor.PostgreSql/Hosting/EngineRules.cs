@@ -57,7 +57,7 @@ internal static class EngineRules
     /// <summary>Returns the only line of the file, with its blanks and quotes: a password may have those.</summary>
     public static string ReadPasswordFile(string setting, string file)
     {
-        string[] lines = SettingFile.ReadSecret(setting, file).Split(['\r', '\n'], 2);
+        string[] lines = SettingFile.ReadPassword(setting, file).Split(['\r', '\n'], 2);
         string password = lines[0];
         if (lines.Length > 1 && !string.IsNullOrWhiteSpace(lines[1]))
             throw Unusable("has several lines");
@@ -65,8 +65,6 @@ internal static class EngineRules
             throw Unusable("is empty");
         if (password.Length > ConnectionText.MaxLength)
             throw Unusable($"has more than {ConnectionText.MaxLength} characters");
-        if (password.Any(static c => c is '\0' or '\uFFFD'))
-            throw Unusable("is not UTF-8 text");
         return password;
 
         PaxtorConfigurationException Unusable(string problem) =>

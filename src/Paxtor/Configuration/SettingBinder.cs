@@ -87,7 +87,10 @@ internal sealed class SettingBinder(SettingFindings findings, IEnumerable<string
 
         object? value = SettingParser.Parse(unpadded, type);
         if (value is null)
-            findings.Errors.Add($"{path} is '{SettingText.Show(unpadded)}': expected {SettingParser.Describe(type)}.");
+            findings.Errors.Add(
+                $"{path} is '{SettingText.Show(unpadded)}': expected {SettingParser.Describe(type)}."
+                    + TypedText.Hint(unpadded)
+            );
         else
             property.SetValue(options, value);
     }

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Paxtor.Foundation.Text;
 using Paxtor.State;
 
 namespace Paxtor.Hosting;
@@ -8,9 +7,8 @@ namespace Paxtor.Hosting;
 internal static class SettingParser
 {
     /// <summary>Returns the value, or null if the text is not one of this type.</summary>
-    public static object? Parse(string typed, Type type)
+    public static object? Parse(string text, Type type)
     {
-        string text = TypedText.Clean(typed);
         if (type.IsEnum)
             return Enum.TryParse(type, text, ignoreCase: true, out object? member) ? member : null;
         if (type == typeof(bool))

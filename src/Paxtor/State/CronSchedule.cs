@@ -1,3 +1,5 @@
+using Paxtor.Foundation.Text;
+
 namespace Paxtor.State;
 
 /// <summary>
@@ -41,6 +43,7 @@ internal sealed class CronSchedule : IEquatable<CronSchedule>
         ?? throw new ArgumentException(
             $"'{CronText.Show(id)}' is not a time zone known to this machine or to Paxtor. Use an IANA id such as "
                 + "Europe/Berlin, or a Windows id such as \"W. Europe Standard Time\"."
+                + TypedText.Hint(id)
         );
 
     public bool Equals(CronSchedule? other) =>

@@ -14,11 +14,17 @@ internal static partial class CronText
 
     /// <summary>Takes a leading <c>CRON_TZ=</c> or <c>TZ=</c> off, and leaves one space between the fields.</summary>
     /// <returns>The expression, and the zone of the prefix; null without one.</returns>
-    /// <exception cref="ArgumentException">The text is too long.</exception>
+    /// <exception cref="ArgumentException">The text is too long, or not ASCII.</exception>
     public static (string Expression, string? Zone) Split(string text)
     {
-        text = TypedText.Clean(text);
+        string[] words = (TypedText.Unpad(text) ?? "").Split(
+            [' ', '\t', '\r', '\n'],
+            StringSplitOptions.RemoveEmptyEntries
+        );
+        text = string.Join(' ', words);
         CheckLength(text);
+        if (TypedText.Hint(text) is [_, ..] hint)
+            throw new ArgumentException($"'{Show(text)}' is not a cron expression.{hint}");
         Match prefix = ZonePrefix().Match(text);
         text = text[prefix.Length..];
         // "MON - FRI" and "1, 15" are one field each. With five fields, a trailing comma is valid as it stands.
@@ -66,7 +72,7 @@ internal static partial class CronText
 
     /// <summary>Returns a text that is safe in a terminal or a log. A stored one may hold anything.</summary>
     public static string Show(string text) =>
-        string.Concat(text.Take(MaxLength).Select(static c => c is >= ' ' and <= '~' ? c : '\uFFFD'));
+        string.Concat(text.Take(MaxLength).Select(static c => c is >= ' ' and <= '~' ? $"{c}" : $"\\u{(int)c:x4}"));
 
     /// <summary>Returns the number of fields that precede a year or a command, or else of all.</summary>
     private static int LengthOfTimes(string[] fields)

@@ -43,8 +43,8 @@ public sealed record Schedule
     /// <para><c>L</c> is the last day of the month, and <c>MON#1</c> its first Monday. The macros <c>@hourly</c>,
     /// <c>@daily</c>, <c>@weekly</c> (the start of Sunday), <c>@monthly</c> and <c>@yearly</c> are supported.
     /// <c>@every 1h30m</c> is equivalent to <see cref="Every"/>, with the units <c>d</c>, <c>h</c>, <c>m</c>, <c>s</c>
-    /// and <c>ms</c>. Years other than a seventh field of <c>*</c>, and <c>@reboot</c>, are rejected. Typographic
-    /// dashes, quotes and stray spaces are normalized.</para>
+    /// and <c>ms</c>. Years other than a seventh field of <c>*</c>, and <c>@reboot</c>, are rejected, as are
+    /// characters outside ASCII. Stray spaces are ignored.</para>
     /// <para>With more than five fields, what other schedulers read differently is rejected, and the error says what
     /// to write: numbered weekdays in an expression that may be Quartz's (<c>0 0 7 ? * 2</c>), a descending range in
     /// one that may be Azure's (<c>0 0 22-2 * * *</c>), a weekday step without an end (<c>MON/2</c>), and the format of
@@ -66,8 +66,7 @@ public sealed record Schedule
     {
         ArgumentNullException.ThrowIfNull(expression);
         ArgumentNullException.ThrowIfNull(timeZone);
-        // Only clean texts are stored, which nodes of all releases read alike.
-        timeZone = TypedText.Clean(timeZone);
+        timeZone = TypedText.Unpad(timeZone) ?? "";
         (string times, string? prefix) = CronText.Split(expression);
         CronZone zone = CronSchedule.FindZone(prefix ?? timeZone);
         if (prefix is not null && timeZone != "UTC" && !CronZone.AreSame(prefix, timeZone))

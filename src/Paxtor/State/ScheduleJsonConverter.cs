@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
-using Paxtor.Foundation.Text;
 using Paxtor.Serialization;
 using Paxtor.State;
 
@@ -37,8 +36,7 @@ public sealed class ScheduleJsonConverter : JsonConverter<Schedule>
 
         string? Text(string name) => json.TryGetProperty(name, out JsonElement value) ? value.GetString() : null;
 
-        static TimeSpan Span(string text) =>
-            TimeSpan.ParseExact(TypedText.Clean(text), "c", CultureInfo.InvariantCulture);
+        static TimeSpan Span(string text) => TimeSpan.ParseExact(text, "c", CultureInfo.InvariantCulture);
     }
 
     /// <inheritdoc/>

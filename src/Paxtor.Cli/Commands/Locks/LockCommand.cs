@@ -139,7 +139,7 @@ internal static class LockCommand
             CommandSources sources = ProjectSettings.Load(parsed);
             PaxtorOptions node = ClusterOptions.Read(sources, CommandSettings.OfMember);
             EngineOptions.Apply(sources, node, ClusterUse.Creates);
-            string[] program = NamedProgram.Locate(parsed.GetRequiredValue(command));
+            string[] program = parsed.GetRequiredValue(command);
             LockedRun run = new(parsed.GetRequiredValue(key), options, cancellationToken);
             return await run.RunAsync(node, program, parsed.GetValue(conflict) ?? ExitCodes.Busy, logging)
                 .ConfigureAwait(false);

@@ -4,14 +4,15 @@ using Paxtor.Cli.Connecting;
 using Paxtor.Cli.Parsing;
 using Paxtor.Cli.Running;
 using Paxtor.Foundation.Text;
+using Paxtor.Foundation.Unix;
 using Paxtor.Transport;
 
 namespace Paxtor.Cli.Commands;
 
 /// <summary>
 /// Reads the command line of <c>paxtor lock</c>, in its own form or in that of flock(1), and rewrites it as
-/// <c>lock OPTIONS -- KEY COMMAND</c>, which the parser cannot misread. A line that has two readings is left to
-/// <see cref="LooseLockWords"/>, or refused: the command could run under the wrong key, and so exclude nobody.
+/// <c>lock OPTIONS -- KEY COMMAND</c>, which the parser cannot misread. A line that has two readings is refused: the
+/// command could run under the wrong key, and so exclude nobody.
 /// </summary>
 internal sealed class LockWords
 {
@@ -22,7 +23,7 @@ internal sealed class LockWords
     private const int MaxTypoLength = 6;
 
     private const int MaxFiles = 100;
-    private const int MaxFileBytes = 1 << 20;
+    private const int MaxFileLength = 1 << 20;
 
     private const string Usage = "Usage: paxtor lock [OPTIONS] KEY -- COMMAND";
 
@@ -54,24 +55,8 @@ internal sealed class LockWords
     /// <param name="raw">The same with its original bytes, for the command.</param>
     /// <exception cref="FormatException">The line is wrong or ambiguous.</exception>
     /// <exception cref="FileNotFoundException">The line has <c>-c</c>, and there is no shell.</exception>
-    public static string[] Rewrite(RootCommand root, string[] args, string[] raw)
-    {
-        LockWords reader = new(root.Subcommands.Single(static c => c.Name == LockCommand.Name), args, raw);
-        try
-        {
-            return reader.Rewrite();
-        }
-        catch (FormatException)
-        {
-            if (LooseLockWords.Rewrite(reader.words, reader.raw, reader.IsOption) is { } loose)
-                return loose;
-            throw;
-        }
-    }
-
-    /// <summary>A separate value that begins with <c>@</c> would be read as a response file.</summary>
-    public static string[] WordsOf(string name, string value) =>
-        value is ['@', ..] ? [$"{name}={value}"] : [name, value];
+    public static string[] Rewrite(RootCommand root, string[] args, string[] raw) =>
+        new LockWords(root.Subcommands.Single(static c => c.Name == LockCommand.Name), args, raw).Rewrite();
 
     private string[] Rewrite()
     {
@@ -79,13 +64,6 @@ internal sealed class LockWords
         if (wantsHelp)
             return [LockCommand.Name, "--help"];
         bool isSeparated = Skip("--");
-        // No program has such a name, so the key is not missing.
-        if (key is null && isSeparated && words.ElementAtOrDefault(at) is ['-' or '@', ..])
-        {
-            key = words[at++];
-            _ = Skip("--");
-        }
-
         if (doubtful is not null && (key is null || !isSeparated))
             throw Ambiguous(doubtful);
         if (string.IsNullOrEmpty(key))
@@ -95,7 +73,7 @@ internal sealed class LockWords
             );
         if (!isSeparated)
             CheckCommand(key);
-        if (mayListEndpoints && at < words.Length && !NamedProgram.Exists(words[at]))
+        if (mayListEndpoints && at < words.Length && !File.Exists(ProgramPath.Find(words[at])))
             throw new FormatException($"there is no program '{words[at]}'. Separate the --endpoints by commas.");
         if (isFlock && last.ContainsKey(LockCommand.NoWait))
             last.Remove(LockCommand.Timeout);
@@ -141,7 +119,7 @@ internal sealed class LockWords
             if (isOwn)
                 throw new FormatException(
                     $"'{name}' follows the command, and may be meant for paxtor or for '{words[at]}'. Put paxtor's "
-                        + "options first, and '--' before the command."
+                        + $"options first, and '--' before the command. {Usage}"
                 );
         }
     }
@@ -158,7 +136,7 @@ internal sealed class LockWords
             return true;
         else if (key is null && !LooksLikeOption(word))
             key = word;
-        else if (word is ['-', _, ..])
+        else if (word is ['-', _, ..] || LooksLikeOption(word))
             throw Unknown(word);
         else
         {
@@ -173,48 +151,34 @@ internal sealed class LockWords
     private void Insert(string file)
     {
         string[] more;
-        bool isScript;
         try
         {
-            if (++files > MaxFiles || new FileInfo(file).Length > MaxFileBytes)
-                throw new IOException($"more than {MaxFiles} files, or than {MaxFileBytes >> 20} MiB.");
+            if (++files > MaxFiles)
+                throw new IOException($"there are more than {MaxFiles} files.");
+            using FileStream stream = File.OpenRead(file);
             more =
             [
-                .. File.ReadLines(file)
+                .. TextFile
+                    .ReadAll(stream, "it", MaxFileLength)
+                    .Split('\r', '\n')
                     .Where(static l => !l.TrimStart().StartsWith('#'))
                     .SelectMany(CommandLineParser.SplitCommandLine),
             ];
-            isScript = NamedProgram.IsExecutable(file);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
         {
             throw new FormatException($"the response file {file} cannot be read: {e.Message}", e);
         }
 
         // As in `paxtor lock @daily ./daily`, where the script's first word would become the key.
-        bool givesKey = key is null && more is [not ['-', ..], ..];
-        if (!(givesKey && isScript))
-        {
-            at--;
-            (words, raw) = (
-                [.. words[..at], .. more, .. words[(at + 1)..]],
-                [.. raw[..at], .. more, .. raw[(at + 1)..]]
+        if (key is null && more is [not ['-', ..], ..])
+            throw new FormatException(
+                $"'@{file}' may be the key or a response file. "
+                    + $"Write --key=@{file}, or begin that file with an option, such as --key."
             );
-        }
-
-        if (!givesKey)
-            return;
-        // The loose reading needs the options of further files too.
-        for (key = more[0]; at < words.Length && words[at++] != "--"; )
-        {
-            if (words[at - 1] is ['@', .. var next] && File.Exists(next))
-                Insert(next);
-        }
-
-        throw new FormatException(
-            $"'@{file}' may be the key or a response file. "
-                + $"Write --key=@{file}, or begin that file with an option, such as --key."
-        );
+        at--;
+        words = [.. words[..at], .. more, .. words[(at + 1)..]];
+        raw = [.. raw[..at], .. more, .. raw[(at + 1)..]];
     }
 
     private bool TryReadLong(string word)
@@ -315,7 +279,9 @@ internal sealed class LockWords
         }
     }
 
-    private void Add(string name, string value) => options.AddRange(WordsOf(name, value));
+    /// <summary>A separate value that begins with <c>@</c> would be read as a response file.</summary>
+    private void Add(string name, string value) =>
+        options.AddRange(value is ['@', ..] ? [$"{name}={value}"] : [name, value]);
 
     private bool Skip(string word)
     {
@@ -341,21 +307,6 @@ internal sealed class LockWords
         return !isRandom && $"{FlockLetters}thq".Contains(letter);
     }
 
-    /// <summary>
-    /// Whether a word in the key's place is meant as an option or a response file. As the key, it would exclude nobody,
-    /// and <c>-u backup</c> would run the real key as a program.
-    /// </summary>
-    /// <param name="word">The word.</param>
-    /// <param name="isAlone">Whether <c>--</c> precedes the next argument.</param>
-    private bool IsOption(string word, bool isAlone) =>
-        word is ['@', ..]
-        || UnknownOptions.IsMistyped(word, command)
-        || (
-            !isAlone
-            && word is ['-', var letter, ..]
-            && (InsteadOf(word) is not null || FlockLetters.Contains(letter) || words.AsSpan().Contains("--"))
-        );
-
     private static void Refuse(string name)
     {
         if (InsteadOf(name) is { } instead)
@@ -373,7 +324,10 @@ internal sealed class LockWords
         };
 
     private static FormatException Unknown(string word) =>
-        new($"unknown option '{word}'. See paxtor lock --help. If it is the key, write --key={word}.");
+        new(
+            $"unknown option '{word}'.{TypedText.Hint(word)} See paxtor lock --help. "
+                + $"If it is the key, write --key={word}."
+        );
 
     private static FormatException Ambiguous(string word) =>
         new(

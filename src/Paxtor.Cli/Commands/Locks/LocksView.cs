@@ -51,9 +51,6 @@ internal sealed class LocksView(IReadOnlyList<LockQueue> locks, DateTimeOffset n
         locks.Select(static l => new
         {
             Key = l.Key.ToString(),
-            // For scripts that expect one owner.
-            // It is the first of the holders, and is omitted if there is none.
-            Holder = l.Entries.Where(static e => e.IsHolder).Select(Json).FirstOrDefault(),
             Holders = l.Entries.Where(static e => e.IsHolder).Select(Json),
             Waiting = l.Entries.Where(static e => !e.IsHolder).Select(Json),
         });

@@ -108,8 +108,8 @@ internal static class GnuOptions
                 ? null
                 : Array.Find(known, n => n.StartsWith(name, StringComparison.Ordinal))
                     ?? SettingNames.Nearest(name, known);
-        string hint = meant is null ? "" : $"Did you mean '{meant}'? ";
-        return $"Unknown option '{name}'. {hint}See paxtor pool {command.Name} --help.";
+        string? hint = UnknownOptions.InsteadOf(name) ?? (meant is null ? null : $"Did you mean '{meant}'?");
+        return $"Unknown option '{name}'. {hint}{(hint is null ? "" : " ")}See paxtor pool {command.Name} --help.";
     }
 
     private static bool Same(string first, string second) =>

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Paxtor.Cli.Pools;
 using Paxtor.Foundation.Text;
 
 namespace Paxtor.Cli.Commands;
@@ -18,7 +17,7 @@ internal static partial class MapValues
     /// <summary>Reads a number of slots. Null if it equals the number of processors, which is not known.</summary>
     public static int? Slots(string text, int? processors)
     {
-        text = Compact(text);
+        text = TypedText.Unpad(text) ?? "";
         int sign =
             text is ['+', ..] ? 1
             : text is ['-', ..] ? -1
@@ -29,7 +28,9 @@ internal static partial class MapValues
             !int.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out int number)
             || sign != 0 && isShare
         )
-            throw new PaxtorConfigurationException($"--jobs is '{text}'; expected a number such as 8, +1, -1 or 50%.");
+            throw new PaxtorConfigurationException(
+                $"--jobs is '{text}'; expected a number such as 8, +1, -1 or 50%.{TypedText.Hint(text)}"
+            );
         if (sign == 0 && !isShare)
             return number == 0 ? ManySlots : Math.Min(number, MaxSlots);
         if (processors is { } count)
@@ -46,7 +47,7 @@ internal static partial class MapValues
     /// <summary>Reads a time such as 90, 0.5 or 1h30m.</summary>
     public static TimeSpan Time(string option, string text, bool allowsZero)
     {
-        Match match = Times().Match(Compact(text));
+        Match match = Times().Match(TypedText.Unpad(text) ?? "");
         double seconds = match
             .Groups["number"]
             .Captures.Zip(match.Groups["unit"].Captures)
@@ -65,13 +66,14 @@ internal static partial class MapValues
             ? TimeSpan.FromSeconds(seconds)
             : throw new PaxtorConfigurationException(
                 $"{option} is '{text}'; expected a fixed time up to {days} days, such as 90, 5m or 2h."
+                    + TypedText.Hint(text)
             );
     }
 
     /// <summary>Reads a size: 10k is 10,000 bytes, and 10K or 10Ki is 10,240. It may be negative.</summary>
     public static long Size(string text)
     {
-        Match match = Sizes().Match(Compact(text));
+        Match match = Sizes().Match(TypedText.Unpad(text) ?? "");
         string unit = match.Groups["unit"].Value;
         double size = match.Success ? double.Parse(match.Groups["number"].Value, CultureInfo.InvariantCulture) : 0;
         if (unit.Length > 0)
@@ -81,7 +83,9 @@ internal static partial class MapValues
             );
         return Math.Abs(size) is >= 1 and < 1e15
             ? (long)size
-            : throw new PaxtorConfigurationException($"--block is '{text}'; expected a size such as 500k, 10M or 1G.");
+            : throw new PaxtorConfigurationException(
+                $"--block is '{text}'; expected a size such as 500k, 10M or 1G.{TypedText.Hint(text)}"
+            );
     }
 
     /// <summary>Reads the names of variables.</summary>
@@ -89,40 +93,6 @@ internal static partial class MapValues
         list.Split(',') is var names && !names.Contains("_")
             ? names
             : throw new PaxtorConfigurationException("--env _ is not supported. Name each variable: --env A,B.");
-
-    /// <summary>Returns the error for a value that only GNU parallel supports, or null. Touches no file.</summary>
-    /// <param name="options">Each as <c>--name=value</c>.</param>
-    public static string? FindProblem(IEnumerable<string> options)
-    {
-        try
-        {
-            foreach (string option in options)
-                _ = option.Split('=', 2) switch
-                {
-                    ["--jobs", var text] => Slots(text, processors: 1),
-                    ["--timeout", var text] => Time("--timeout", text, allowsZero: false),
-                    ["--delay", var text] => Time("--delay", text, allowsZero: true),
-                    ["--halt", var text] => HaltRule.Parse(text),
-                    ["--env", var text] => Names(text),
-                    ["--results", var text] when OperatingSystem.IsLinux() => new ResultFiles(
-                        text,
-                        PlaceholderSyntax.Default
-                    ),
-                    ["--tagstring", var text] => new Template(ByteText.From(text), PlaceholderSyntax.Default),
-                    _ => (object?)null,
-                };
-            return null;
-        }
-        catch (PaxtorConfigurationException e)
-        {
-            return e.Message;
-        }
-    }
-
-    private static string Compact(string text) => BlankAtUnit().Replace(TypedText.Clean(text), "");
-
-    [GeneratedRegex("(?<=[0-9]) (?=[A-Za-z%])|(?<=[A-Za-z]) (?=[0-9])")]
-    private static partial Regex BlankAtUnit();
 
     [GeneratedRegex(@"\A((?<number>(?>[0-9]{1,9}(\.[0-9]{0,9})?|\.[0-9]{1,9}))(?<unit>[smhdSMHD]|\z)){1,4}\z")]
     private static partial Regex Times();

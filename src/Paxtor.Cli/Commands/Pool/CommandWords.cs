@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
 using Paxtor.Cli.Parsing;
-using Paxtor.Cli.Printing;
 
 namespace Paxtor.Cli.Commands;
 
@@ -16,7 +15,7 @@ internal static partial class CommandWords
     /// </summary>
     /// <param name="root">All commands.</param>
     /// <param name="args">The command line.</param>
-    /// <exception cref="FormatException">The variable PARALLEL can neither be used nor ignored.</exception>
+    /// <exception cref="FormatException">The variable PARALLEL has a word that is no supported option.</exception>
     public static string[] Separate(RootCommand root, string[] args)
     {
         if (args is not ["pool", PoolMapCommand.Name or PoolRunCommand.Name, ..])
@@ -26,36 +25,11 @@ internal static partial class CommandWords
             .Subcommands.Single(c => c.Name == args[1]);
         List<(Option Option, string? Value)> given = [];
         Queue<string> defaults = new(command.Name == PoolMapCommand.Name ? DefaultOptions() : []);
-        string[] alone = Separate(command, args, []);
-        if (defaults.Count == 0)
-            return alone;
-        bool isDry = DefaultOptions().Any(static word => word.StartsWith("--dr", StringComparison.Ordinal));
-        string? problem;
         if ((Read(command, defaults, given) ?? defaults.FirstOrDefault()) is { } wrong)
-        {
-            problem = wrong is ['-', ..] ? GnuOptions.Refuse(wrong, command) : $"'{wrong}' is not an option.";
-        }
-        else
-        {
-            string[] both = Separate(command, args, given);
-            ParserConfiguration parser = new() { ResponseFileTokenReplacer = null };
-            problem =
-                root.Parse(both, parser).Errors is [var error, ..] ? error.Message
-                : isDry ? null
-                : MapValues.FindProblem(both.Except(alone, StringComparer.Ordinal));
-            if (problem is null || root.Parse(alone, parser).Errors.Count > 0)
-                return both;
-        }
-
-        if (isDry)
-            throw new FormatException($"In the variable PARALLEL, which asks for a dry run: {problem}");
-        // It may be meant for GNU parallel itself, or for make.
-        Output.Warn($"ignoring the variable PARALLEL; unset it for paxtor. {problem}");
-        return alone;
-    }
-
-    private static string[] Separate(Command command, string[] args, List<(Option Option, string? Value)> given)
-    {
+            throw new FormatException(
+                "In the variable PARALLEL: "
+                    + (wrong is ['-', ..] ? GnuOptions.Refuse(wrong, command) : $"'{wrong}' is not an option.")
+            );
         Queue<string> words = new(args[2..]);
         string? unknown = Read(command, words, given);
         if (unknown is not null)
@@ -74,7 +48,7 @@ internal static partial class CommandWords
     }
 
     /// <summary>GNU parallel's variable. Scripts also use its name for a number, which is no option.</summary>
-    private static IEnumerable<string> DefaultOptions() =>
+    public static IEnumerable<string> DefaultOptions() =>
         Environment.GetEnvironmentVariable("PARALLEL")?.Trim() is ['-', ..] text
             ? Word()
                 .Matches(text)
@@ -107,8 +81,6 @@ internal static partial class CommandWords
                     option,
                     !takesRest ? null
                         : word[(at + 1)..] is ['=', _, ..] value ? value[1..]
-                        // For the others, a colon may begin the value: -S:,host or -C:+
-                        : word[at..] is ['j' or 'P' or 'n' or 'N' or 'a' or 'f', ':', _, ..] ? word[(at + 2)..]
                         : word[(at + 1)..]
                 );
                 at = takesRest ? word.Length : at;

@@ -54,11 +54,8 @@ internal static class PoolRunCommand
                 return Output.Fail(ExitCodes.NotFound, CommandPlatform.NoShell("A command line", "sh"));
             if (!isRemote)
             {
-                program =
-                    shell == ShellUse.None ? NamedProgram.Locate(program)
-                    : OperatingSystem.IsLinux()
-                        ? ShellStart.Apply(program, new ShellProbe(variables), cancellationToken)
-                    : program;
+                if (shell != ShellUse.None && OperatingSystem.IsLinux())
+                    program = ShellStart.Apply(program, new ShellProbe(variables), cancellationToken);
                 // The parser would add its signal handlers after the relay's, and they would run first and block.
                 parsed.InvocationConfiguration.ProcessTerminationTimeout = null;
                 return await LocalCommand.RunAsync(program, variables).ConfigureAwait(false);

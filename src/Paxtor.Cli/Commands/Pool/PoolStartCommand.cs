@@ -28,7 +28,7 @@ internal static class PoolStartCommand
         Examples:
           paxtor pool start
           paxtor pool start render --host render1 --host render2:4 --arg --gpu
-          paxtor pool start --hosts-file machines --secret-file paxtor.secret \
+          paxtor pool start --hosts machines --secret-file paxtor.secret \
             --quorum n1@n1.example:4700,n2@n2.example:4700,n3@n3.example:4700
         """;
 
@@ -46,15 +46,11 @@ internal static class PoolStartCommand
         {
             Description = "How long a worker may be out of contact with the master before it exits. Default: 10.",
             HelpName = "seconds",
+            CustomParser = Seconds.Parse,
         };
         Option<LogLevel> log = Logging.Option(LogLevel.Warning);
         Option<bool> untilInputCloses = CommonOptions.UntilInputCloses();
-        Option<bool> noMasterJobs = new("--no-master-jobs")
-        {
-            Description = "Has no effect, because the master of this command never takes jobs.",
-            Hidden = true,
-        };
-        Command command = new("start", Description) { name, arguments, grace, log, untilInputCloses, noMasterJobs };
+        Command command = new("start", Description) { name, arguments, grace, log, untilInputCloses };
         hosts.AddTo(command);
         command.AddSettings(CommandSettings.OfClient);
         return CommandErrors.SetAction(command, async (parsed, cancellationToken) =>

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using Paxtor.Foundation.Text;
 
 namespace Paxtor.Cli.Commands;
 
@@ -7,7 +8,7 @@ namespace Paxtor.Cli.Commands;
 /// Splits a text into JSON values, and holds only one in memory. They may take one line or several, with comments and
 /// trailing commas.
 /// </summary>
-/// <param name="stream">The text; see <see cref="TextInput"/>.</param>
+/// <param name="stream">Standard input, as a <see cref="TextFile"/>.</param>
 /// <param name="isList">Whether the values may be separated by commas, or be the items of an array.</param>
 internal sealed class JsonInput(Stream stream, bool isList)
 {
@@ -17,9 +18,7 @@ internal sealed class JsonInput(Stream stream, bool isList)
     /// </summary>
     public const int MaxValueBytes = 8 << 20;
 
-    private const byte EndOfFileMark = 0x1A;
-
-    private readonly TextInput text = new(stream);
+    private readonly IEnumerator<ArraySegment<byte>> text = TextFile.ReadUtf8(stream, "standard input").GetEnumerator();
     private ReadOnlyMemory<byte> unused;
     private byte[] buffer = new byte[1 << 16];
     private int start;
@@ -62,37 +61,41 @@ internal sealed class JsonInput(Stream stream, bool isList)
     /// <summary>Returns the length of the next thing that may come between values; 0 if there is none.</summary>
     private int PassSpace()
     {
-        if (Rest.Length < 3 && !isOver)
+        if (Rest.Length < 2 && !isOver)
             Fill();
         switch (Rest)
         {
-            case [(byte)' ' or (byte)'\t' or (byte)'\n', ..]:
-                return Rest.Length - Rest.TrimStart(" \t\n"u8).Length;
-            case [EndOfFileMark, ..]:
+            case [(byte)' ' or (byte)'\t' or (byte)'\r' or (byte)'\n', ..]:
+                return Rest.Length - Rest.TrimStart(" \t\r\n"u8).Length;
             case [(byte)',', ..] when isList:
                 return 1;
-            // Each of several files that were concatenated may have a byte order mark.
-            case [0xEF, 0xBB, 0xBF, ..]:
-                return 3;
             case [(byte)'[', ..] when isList && !isInArray:
             case [(byte)']', ..] when isInArray:
                 isInArray = !isInArray;
                 return 1;
             case [(byte)'/', (byte)'/', ..]:
-                return LengthOfComment("\n"u8) ?? Rest.Length;
+                return LengthOfLine();
             case [(byte)'/', (byte)'*', ..]:
-                return LengthOfComment("*/"u8) ?? throw Malformed(nextLine, "a comment has no closing '*/'");
+                return LengthOfComment() ?? throw Malformed(nextLine, "a comment has no closing '*/'");
             default:
                 return 0;
         }
     }
 
-    private int? LengthOfComment(ReadOnlySpan<byte> close)
+    private int LengthOfLine()
     {
         int at;
-        while ((at = Rest[2..].IndexOf(close)) < 0 && !isOver)
+        while ((at = Rest.IndexOfAny("\r\n"u8)) < 0 && !isOver)
             Fill();
-        return at < 0 ? null : 2 + at + close.Length;
+        return at < 0 ? Rest.Length : at;
+    }
+
+    private int? LengthOfComment()
+    {
+        int at;
+        while ((at = Rest[2..].IndexOf("*/"u8)) < 0 && !isOver)
+            Fill();
+        return at < 0 ? null : at + 4;
     }
 
     /// <summary>Returns the length of the next value; 0 if the buffer lacks its end.</summary>
@@ -110,7 +113,8 @@ internal sealed class JsonInput(Stream stream, bool isList)
             long below = e.LineNumber ?? 0;
             string reason = e.Message.Split(" LineNumber:")[0].TrimEnd('.');
             string begins = below > 0 ? $". The value begins on line {Line}" : "";
-            throw Malformed(Line + below, $"{reason}, near '{Near(below, e.BytePositionInLine ?? 0)}'{begins}");
+            string near = Near(below, e.BytePositionInLine ?? 0);
+            throw Malformed(Line + below, $"{reason}, near '{near}'{begins}. Correct the text there");
         }
     }
 
@@ -124,7 +128,7 @@ internal sealed class JsonInput(Stream stream, bool isList)
         if (line.IndexOf((byte)'\n') is >= 0 and var length)
             line = line[..length];
         line = line[(int)Math.Clamp(column - Around, 0, line.Length)..];
-        return Encoding.UTF8.GetString(line[..Math.Min(line.Length, 2 * Around)]).Trim('\uFFFD', ' ');
+        return Encoding.UTF8.GetString(line[..Math.Min(line.Length, 2 * Around)]).Trim('\uFFFD', ' ', '\r');
     }
 
     private void Pass(int length)
@@ -147,12 +151,24 @@ internal sealed class JsonInput(Stream stream, bool isList)
         while (end < buffer.Length && !isOver)
         {
             if (unused.IsEmpty)
-                unused = text.Read();
-            isOver = unused.IsEmpty;
+                unused = ReadPiece();
             int count = Math.Min(unused.Length, buffer.Length - end);
             unused.Span[..count].CopyTo(buffer.AsSpan(end));
             unused = unused[count..];
             end += count;
+        }
+    }
+
+    private ArraySegment<byte> ReadPiece()
+    {
+        try
+        {
+            isOver = !text.MoveNext();
+            return isOver ? ArraySegment<byte>.Empty : text.Current;
+        }
+        catch (InvalidDataException e)
+        {
+            throw new InputException(e.Message);
         }
     }
 

@@ -16,8 +16,9 @@ internal sealed class StateImportCommand(ClientCall call, bool replaces, Diction
         An actor that already has a different state keeps it, unless you pass --replace. Reminders that are due run
         immediately. You can repeat the command.
 
-        The input may be UTF-8, UTF-16 or UTF-32, pretty-printed, or a single JSON array. It is read completely first:
-        if it has another encoding, is not JSON or contains a record larger than 8 MiB, nothing is imported.
+        The input is UTF-8, or UTF-16 with a byte order mark. It may be pretty-printed, or a single JSON array. It is
+        read completely first: if it has another encoding, is not JSON or contains a record larger than 8 MiB, nothing
+        is imported.
 
         Exit codes: 0 all imported; 64 usage error; 65 some or all records were not imported (see the messages); 69 no
         quorum; 77 access denied for this credential; 78 invalid configuration.

@@ -186,6 +186,7 @@ internal static class QuorumChangeCommands
             Description =
                 "How long to wait for the last step. The change continues after a timeout. Default: no limit.",
             HelpName = "seconds",
+            CustomParser = Seconds.Parse,
         };
         Option<bool> json = Output.JsonOption();
         Command command = new(name, description) { timeout, json, argument, option };

@@ -1,5 +1,5 @@
-using System.Text;
 using Paxtor.Cli.Printing;
+using Paxtor.Foundation.Text;
 
 namespace Paxtor.Cli.Pools;
 
@@ -13,7 +13,7 @@ internal static class InputLines
     public static int MaxBytes { get; } =
         (int)Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 32, UsualBytes, 1000 << 20);
 
-    /// <summary>Reads the lines of a text as editors save it: with a byte order mark, CRLF, or in UTF-16.</summary>
+    /// <summary>Reads lines with any line ends. Their bytes are kept, unless they follow a byte order mark.</summary>
     /// <param name="stream">The text.</param>
     /// <param name="name">The source, for messages.</param>
     /// <exception cref="InvalidDataException">It is no such text.</exception>
@@ -21,8 +21,14 @@ internal static class InputLines
     {
         using Stream source = stream;
         bool hasLineFeed = false;
-        foreach ((string line, bool isComplete) in Checked(Decode(Chunks(stream), name), "\n", name))
+        IEnumerable<ArraySegment<byte>> chunks = TextFile.ReadUtf8(stream, name, keepsBytes: true);
+        foreach ((string line, bool isComplete) in Checked(chunks, "\n", name))
         {
+            if (line is ['\xEF', '\xBB', '\xBF', ..])
+                throw new InvalidDataException(
+                    $"{name} has a byte order mark (U+FEFF) in a line, as when files are concatenated. Save the parts "
+                        + "as UTF-8 without it."
+                );
             hasLineFeed |= isComplete;
             string text = line.EndsWith('\r') ? line[..^1] : line;
             foreach (string one in hasLineFeed ? [text] : text.Split('\r'))
@@ -88,54 +94,6 @@ internal static class InputLines
 
         if (length > 0)
             yield return (ByteText.Of(buffer.AsSpan(0, length)), false);
-    }
-
-    /// <summary>Removes a byte order mark, and converts the text to UTF-8 if the mark asks for that.</summary>
-    private static IEnumerable<ArraySegment<byte>> Decode(IEnumerable<ArraySegment<byte>> chunks, string name)
-    {
-        Decoder? decoder = null;
-        byte[]? start = [];
-        foreach (ArraySegment<byte> chunk in chunks.Append(ArraySegment<byte>.Empty))
-        {
-            ArraySegment<byte> bytes = chunk;
-            if (start is not null)
-            {
-                bytes = start = [.. start, .. chunk];
-                if (
-                    chunk.Count > 0
-                    && start is [0xEF] or [0xEF, 0xBB] or [0xFE] or [0xFF] or [0xFF, 0xFE] or [0xFF, 0xFE, 0]
-                )
-                    continue;
-                (Encoding? encoding, int mark) = start switch
-                {
-                    [0xEF, 0xBB, 0xBF, ..] => (null, 3),
-                    [0xFF, 0xFE, 0, 0, ..] => (new UTF32Encoding(false, false, true), 4),
-                    [0, 0, 0xFE, 0xFF, ..] => (new UTF32Encoding(true, false, true), 4),
-                    [0xFF, 0xFE, ..] => (new UnicodeEncoding(false, false, true), 2),
-                    [0xFE, 0xFF, ..] => (new UnicodeEncoding(true, false, true), 2),
-                    _ => ((Encoding?)null, 0),
-                };
-                (decoder, bytes, start) = (encoding?.GetDecoder(), bytes[mark..], null);
-            }
-
-            yield return decoder is null ? bytes : Convert(decoder, bytes, isLast: chunk.Count == 0, name);
-        }
-    }
-
-    private static byte[] Convert(Decoder decoder, ReadOnlySpan<byte> bytes, bool isLast, string name)
-    {
-        try
-        {
-            char[] text = new char[bytes.Length + 4];
-            return Encoding.UTF8.GetBytes(text, 0, decoder.GetChars(bytes, text, isLast));
-        }
-        catch (DecoderFallbackException e)
-        {
-            throw new InvalidDataException(
-                $"{name} begins as UTF-16 or UTF-32, but is not valid. Save it as UTF-8.",
-                e
-            );
-        }
     }
 
     private static IEnumerable<(string Text, bool IsComplete)> Checked(

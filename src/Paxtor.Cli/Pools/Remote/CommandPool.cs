@@ -1,8 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Cli.Printing;
-using Paxtor.Cli.Running;
-using Paxtor.Pool.Hosts;
 
 namespace Paxtor.Cli.Pools;
 
@@ -16,9 +14,6 @@ internal static class CommandPool
     /// <exception cref="PaxtorConfigurationException">No worker could be started, or a setting is wrong.</exception>
     public static async Task<WorkerPool> StartAsync(PoolOptions options, CancellationToken cancellationToken)
     {
-        // The pool's own warning is not logged here.
-        if (NearbyProgram.FindRemoteShell(options.RemoteShell) is { } nearby)
-            NamedProgram.Warn(options.RemoteShell, nearby);
         // The workers of a host usually fail alike.
         ConcurrentDictionary<(string Host, string Reason), bool> reported = [];
         options.WaitForAllWorkers = false;

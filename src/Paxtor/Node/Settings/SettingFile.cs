@@ -12,7 +12,7 @@ internal static class SettingFile
 
     /// <summary>Reads a file that is not secret.</summary>
     /// <exception cref="PaxtorConfigurationException">The file cannot be read.</exception>
-    public static string Read(string setting, string path) => Read(setting, path, static (_, _) => { });
+    public static string Read(string setting, string path) => Read(setting, path, static (_, _) => { }, ReadAny);
 
     /// <summary>
     /// Reads a file that contains a secret. As with PostgreSQL's key files, the group may read it if it belongs to
@@ -21,7 +21,12 @@ internal static class SettingFile
     /// <exception cref="PaxtorConfigurationException">
     /// The file cannot be read, or other users can read it too.
     /// </exception>
-    public static string ReadSecret(string setting, string path) => Read(setting, path, RequirePrivate);
+    public static string ReadSecret(string setting, string path) => Read(setting, path, RequirePrivate, ReadAny);
+
+    /// <summary>Reads a secret in which every character counts, so that invalid bytes must not be replaced.</summary>
+    /// <exception cref="PaxtorConfigurationException">As for <see cref="ReadSecret"/>, or it is no text.</exception>
+    public static string ReadPassword(string setting, string path) =>
+        Read(setting, path, RequirePrivate, static file => TextFile.ReadAll(file, "It", MaxCharacters));
 
     /// <summary>Whether an exception means that a file cannot be read.</summary>
     public static bool IsUnreadable(Exception e) =>
@@ -37,27 +42,38 @@ internal static class SettingFile
             )
             : path;
 
-    private static string Read(string setting, string path, Action<string, SafeFileHandle> check)
+    private static string Read(
+        string setting,
+        string path,
+        Action<string, SafeFileHandle> check,
+        Func<Stream, string> read
+    )
     {
         try
         {
             using FileStream file = File.OpenRead(CheckPath(setting, path));
             check(path, file.SafeFileHandle);
-            using StreamReader reader = new(file);
-            StringBuilder text = new();
-            Span<char> part = stackalloc char[4096];
-            for (int count; (count = reader.Read(part)) > 0; text.Append(part[..count]))
-            {
-                if (text.Length + count > MaxCharacters)
-                    throw new IOException($"It is longer than {MaxCharacters >> 20} MiB. Check the path.");
-            }
-
-            return text.ToString();
+            return read(file);
         }
-        catch (Exception e) when (IsUnreadable(e))
+        catch (Exception e) when (IsUnreadable(e) || e is InvalidDataException)
         {
             throw new PaxtorConfigurationException($"{setting} '{path}' cannot be used: {e.Message}", e);
         }
+    }
+
+    /// <summary>Replaces invalid bytes, as .NET does: the text around a PEM block may be in any encoding.</summary>
+    private static string ReadAny(Stream file)
+    {
+        using StreamReader reader = new(file);
+        StringBuilder text = new();
+        Span<char> part = stackalloc char[4096];
+        for (int count; (count = reader.Read(part)) > 0; text.Append(part[..count]))
+        {
+            if (text.Length + count > MaxCharacters)
+                throw new IOException($"It is longer than {MaxCharacters >> 20} MiB. Check the path.");
+        }
+
+        return text.ToString();
     }
 
     private static void RequirePrivate(string path, SafeFileHandle file)

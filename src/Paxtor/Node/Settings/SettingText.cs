@@ -18,8 +18,8 @@ internal static class SettingText
         [
             .. entries
                 .SelectMany(static e => TypedText.Unpad(e)?.Split(',', '\n') ?? [])
-                .Select(TypedText.Clean)
-                .Where(static item => item.Length > 0),
+                .Select(TypedText.Unpad)
+                .OfType<string>(),
         ];
 
     /// <summary>Returns a path without its padding, unless a file or directory really has the padded name.</summary>

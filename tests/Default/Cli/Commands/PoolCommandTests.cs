@@ -186,7 +186,7 @@ public sealed class PoolCommandTests : IDisposable
     [InlineData(78, "expected a slot count after the colon", "pool", "start", "--host", "localhost:none")]
     [InlineData(66, "no pool 'pool' is running here", "pool", "stop")]
     [InlineData(66, "no pool 'pool' is running here", "pool", "attach", "a@b")]
-    [InlineData(1, "failed to start", "pool", "start", "--host", "render.invalid", "--remote-shell", "false")]
+    [InlineData(1, "failed to start", "pool", "start", "--host", "render.invalid", "--ssh", "false")]
     public async Task Pool_WhatCannotBe_IsToldInALine(int code, string said, params string[] arguments)
     {
         (int exit, _, string errors) = await RunAsync(arguments);

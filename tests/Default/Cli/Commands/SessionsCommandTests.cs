@@ -65,12 +65,6 @@ public sealed class SessionsCommandTests
         await ExpectAsync(engine, "end orders@localhost", 64, "Use --yes");
         await ExpectAsync(engine, "end orders@localhost -y --watch -1", 78, "--watch is -1");
         await ExpectAsync(engine, "--cluster staging resume -y", 64, "--cluster has no effect before 'resume'");
-        (int code, _, string errors) = await ChildProcess.RunAsync(
-            "Paxtor.Cli",
-            ["locks", "--cluster", "staging", "release", "none", .. engine.Arguments]
-        );
-        Assert.Equal(66, code);
-        Assert.Contains("--cluster has no effect before 'release'", errors, StringComparison.Ordinal);
         JsonNode[] both = await ListAsync(engine);
         Assert.Equal(130, await AnswerAsync(engine, $"end {both[0]["session"]} --watch 0", "y"));
         Assert.Equal(0, await AnswerAsync(engine, $"end {both[0]["session"]} --watch 0", "end"));

@@ -66,36 +66,19 @@ public sealed class StateFileTests
 
     [Theory]
     [InlineData($"{First}\n{Second}", 2)]
-    [InlineData($"{First}\r\n\r\n  \r\n{Second}\r\n\u001a", 4)]
-    [InlineData($"{First}\r{Second}\r", 2)]
-    [InlineData($"{First}\n\ufeff{Second}\n", 2)]
+    [InlineData($"{First}\r\n\r\n  \r\n{Second}\r\n", 4)]
     [InlineData($"{First}{Second}", 1)]
     [InlineData($"[{First},\n{Second},\n]", 2)]
     [InlineData($"{First}, // one\n/* two\n*/ {Second} // end", 3)]
     [InlineData(First + "\n{\n  \"key\": \"2\", // why\n  \"state\": [\n    1,\n    2,\n  ],\n}\n", 2)]
-    public void File_IsReadAsPeopleSaveIt_InEachEncoding(string text, int secondLine)
-    {
-        Encoding[] encodings =
-        [
-            Encoding.UTF8,
-            Encoding.Unicode,
-            Encoding.BigEndianUnicode,
-            Encoding.UTF32,
-            new UTF32Encoding(true, true),
-        ];
-        foreach (byte[] file in encodings.SelectMany(e => new[] { e.GetBytes(text), e.GetBytes('\ufeff' + text) }))
-        {
-            Assert.Equal(
-                [(1, """{"Owner":"Zoë 🛒"}"""), (secondLine, "[1,2]")],
-                Import(file).Select(static r => ((int)r.Line, Encoding.UTF8.GetString(r.State)))
-            );
-        }
-    }
+    public void File_IsReadInAnyLayout(string text, int secondLine) =>
+        Assert.Equal(
+            [(1, """{"Owner":"Zoë 🛒"}"""), (secondLine, "[1,2]")],
+            Import(Encoding.UTF8.GetBytes(text)).Select(static r => ((int)r.Line, Encoding.UTF8.GetString(r.State)))
+        );
 
     [Theory]
-    [InlineData($"{Second}\r\n\r\n{{\"key\":\"3\",\"state\":\"Zoë\"}}", "line 3 is not valid UTF-8", "Windows-1252")]
-    [InlineData("\u00ff\u00fe{\0\n\0\0\u00d8}\0", "line 2 is not valid UTF-16", "Save it as UTF-8")]
-    [InlineData("\u001f\u008b\b\0\0", "line 1 has binary data", "Decompress")]
+    [InlineData($"{Second}\n\u00ef\u00bb\u00bf{Second}", "line 2 is not valid JSON", "near '\ufeff{")]
     [InlineData($"[{Second},\n", "line 2", "truncated")]
     [InlineData($"{Second}\n{{\"key\":\"3\",\n\"state\":{{'a':1}}}}", "line 3 is not valid JSON", "begins on line 2")]
     [InlineData($"{Second}\n{{\"key\":", "line 2 is not valid JSON", "near '{\"key\":'")]
@@ -175,6 +158,8 @@ public sealed class StateFileTests
     {
         private bool hasBegun;
         private int at;
+
+        public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
 
         public override int Read(Span<byte> buffer)
         {

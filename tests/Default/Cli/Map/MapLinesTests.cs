@@ -30,6 +30,9 @@ public sealed class MapLinesTests : IDisposable
     [InlineData("""printf '\xef\xbb\xbfa\r\nb\r\n' | p 'echo [{}]'""", "[a]\n[b]\n")]
     [InlineData("""printf '\xff\xfe\xe9\0\r\0\n\0b\0' > l; p 'echo [{}]' :::: l""", "[é]\n[b]\n")]
     [InlineData("""printf 'a\rb\r' | p 'echo [{}]'""", "[a]\n[b]\n")]
+    [InlineData("""printf 'caf\xe9\n\xff\xfe' | p printf %s | od -An -tx1""", " 63 61 66 e9 ff fe\n")]
+    // Default options
+    [InlineData("PARALLEL='--tag --timeout 200%' p --timeout 1h echo ::: a", "a\ta\n")]
     // Output
     [InlineData(
         "p -j2 'echo {} >/dev/stdout; echo e{} >/dev/stderr' ::: 1 2 3 > out 2> err; cat out err",
@@ -168,6 +171,7 @@ public sealed class MapLinesTests : IDisposable
     [InlineData("p --shell nosuch 'touch ran;' ::: a", 78, "Choose another with --shell", "")]
     [InlineData("p 'touch ran {}/{}' ::: a ::: ", 0, "a source of inputs is empty", "")]
     [InlineData("p echo ::: $'a\\nb'", 0, "stays one input", "a\nb\n")]
+    [InlineData("printf '%17000000s\\n' a b | p -N2 'printf %s {} | wc -c'", 0, "use --pipe", "34000000\n")]
     [InlineData("p -u --tag touch ran ::: a", 64, "Use --line-buffer", "")]
     [InlineData("p --block 1M touch ran ::: a", 64, "--block requires --pipe", "")]
     [InlineData("echo | p --pipe-part -a - touch ran", 78, "needs a regular file", "")]
@@ -226,6 +230,18 @@ public sealed class MapLinesTests : IDisposable
         (int code, string printed, string errors) = await Shell.RunAsync(folder.Path, Host + line);
         Assert.Equal((output, "", 0), (printed, errors, code));
     }
+
+    /// <summary>Runs alone: it takes half a minute on an idle core, and gets an eighth of one beside others.</summary>
+    [Fact]
+    [Trait("Run", "Long")]
+    [Trait("Run", "Alone")]
+    public Task PoolRun_SendsMoreThanOneGiB() =>
+        Line_SaysWhatIsWrong_AndRunsNoInput(
+            "head -c 1025M /dev/zero | $P run --host localhost --input wc -c",
+            0,
+            "--pipe",
+            $"{1025 << 20}\n"
+        );
 
     public void Dispose() => folder.Dispose();
 }

@@ -1,51 +1,14 @@
 using System.CommandLine;
-using System.Text.Json;
 using Paxtor.Cli.Commands;
 using Paxtor.Cli.Parsing;
-using Paxtor.Cli.Printing;
 using Paxtor.Surface.Tests.Discovery;
 
 namespace Paxtor.Surface.Tests;
 
-/// <summary>Command lines and outputs keep their meaning, which a list of names cannot show.</summary>
+/// <summary>Command lines keep their meaning, which a list of names cannot show.</summary>
 [Collection(nameof(Tool))]
 public sealed class ScriptTests
 {
-    [Theory]
-    [InlineData("pool start --no-master-jobs", "pool")]
-    [InlineData("pool start --no-master-jobs render", "render")]
-    [InlineData("pool start render --no-master-jobs", "render")]
-    public void NoMasterJobs_IsAnOption(string line, string name)
-    {
-        ParseResult parsed = Parse(line);
-        Assert.Empty(parsed.Errors);
-        Assert.Null(UnknownOptions.Check(parsed));
-        Assert.Equal(name, parsed.GetValue<string>("name"));
-    }
-
-    [Fact]
-    public void Holder_IsTheFirstOfTheHolders()
-    {
-        JsonElement locks = JsonSerializer.SerializeToElement(
-            new LocksView(
-                [
-                    new LockQueue("exclusive", [Entry(1, holds: true), Entry(2, holds: false)]),
-                    new LockQueue("shared", [Entry(3, holds: true), Entry(4, holds: true)]),
-                    new LockQueue("awaited", [Entry(5, holds: false)]),
-                ],
-                DateTimeOffset.UnixEpoch
-            ).TableAsJson(),
-            JsonShape.Original(Output.Format)
-        );
-
-        Assert.Equal(1, locks[0].GetProperty("holder").GetProperty("token").GetInt64());
-        Assert.True(JsonElement.DeepEquals(locks[1].GetProperty("holders")[0], locks[1].GetProperty("holder")));
-        Assert.False(locks[2].TryGetProperty("holder", out _));
-
-        static LockQueueEntry Entry(int token, bool holds) =>
-            new(new Pid("n@h", 1, token), token, DateTimeOffset.UnixEpoch, holds, null);
-    }
-
     [Fact]
     public void MistypedOption_IsNoArgumentOfAnyCommand()
     {
@@ -62,8 +25,9 @@ public sealed class ScriptTests
     }
 
     [Theory]
-    [InlineData("pool start --no-master-job", "--no-master-job")]
-    [InlineData("pool start -no-master-jobs", "-no-master-jobs")]
+    [InlineData("pool start -master-grace", "-master-grace")]
+    [InlineData("locks -x", "-x")]
+    [InlineData("whereis cart.v1 --odd", "--odd")]
     [InlineData("pool start --hots=a", "--hots=a")]
     [InlineData("locks -json", "-json")]
     [InlineData("locks ---json", "---json")]
@@ -78,6 +42,16 @@ public sealed class ScriptTests
         Assert.StartsWith($"unknown option '{word}'.", UnknownOptions.Check(Parse(line)));
 
     [Theory]
+    [InlineData("pool start --no-master-jobs", "Omit it")]
+    [InlineData("pool start render --hosts-file machines", "Use --hosts FILE")]
+    [InlineData("pool start --remote-shell=rsh", "Use --ssh COMMAND")]
+    [InlineData("locks --cluster staging release key", "--cluster has no effect before 'release'")]
+    [InlineData("quorum --cluster staging set n1", "--cluster has no effect before 'set'")]
+    [InlineData("locks order release 42", "'order' has no effect before 'release'")]
+    public void WrongWord_GetsItsRemedy(string line, string remedy) =>
+        Assert.Contains(remedy, UnknownOptions.Check(Parse(line)));
+
+    [Theory]
     [InlineData("lock key -- ls --all -l")]
     [InlineData("lock key ls --all -l")]
     [InlineData("lock -- --key ls --all")]
@@ -85,8 +59,6 @@ public sealed class ScriptTests
     [InlineData("locks --Zk3_x9")]
     [InlineData("locks -- --key")]
     [InlineData("locks -1")]
-    [InlineData("locks -x")]
-    [InlineData("whereis cart.v1 --odd")]
     [InlineData("locks --prefix --key")]
     [InlineData("state set key -")]
     [InlineData("state set key -1.5e3")]

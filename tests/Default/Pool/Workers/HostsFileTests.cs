@@ -1,4 +1,3 @@
-using System.Text;
 using Paxtor.Pool.Hosts;
 using Paxtor.Pool.Tests.Kit;
 using Paxtor.Pool.Workers;
@@ -64,7 +63,7 @@ public sealed class HostsFileTests
     [InlineData("4/:", "localhost 4")]
     [InlineData("@gpu+ssd/2/a labels=x", "a 2 gpu ssd x")]
     [InlineData("a,b:2, c,", "a, b 2, c")]
-    [InlineData("a\u00a04\rb\r\n\ufeffc\t2 ", "a 4, b, c 2")]
+    [InlineData("a 4\rb\r\nc\t2 ", "a 4, b, c 2")]
     [InlineData("a Workers=2 Memory=1KB\nb memory=1kiB", "a x2 1024, b 1024")]
     [InlineData("a.example. 4\nb.example. workers=2\nc.example.", "a.example. 4, b.example x2, c.example")]
     [InlineData("'a'. 'b'.'c'. \"d\".", "a, b, c, d")]
@@ -89,6 +88,8 @@ public sealed class HostsFileTests
     [InlineData("{a, 4}.", "line 1: ")]
     [InlineData("a 4\n.", "line 2: ")]
     [InlineData("a workers=600\na workers=600", "line 2: 1200 workers on a")]
+    [InlineData("a\u00a04", @"line 1: 'a\u00a04' cannot be read. Its character 2 is U+00A0")]
+    [InlineData("a\n\ufeff# more", @"line 2: '\ufeff' cannot be read")]
     [InlineData("alpha beta", "line 1: 'beta' is not a valid slot count")]
     [InlineData("alpha\nalpha 2 3", "line 2: 'alpha 2 3' is not a valid host:")]
     [InlineData("alpha*", "line 1: 'alpha*' is not a valid host:")]
@@ -113,17 +114,6 @@ public sealed class HostsFileTests
     {
         PoolException error = Assert.Throws<PoolException>(() => HostsParser.Parse(text, "file"));
         Assert.Contains(expected, error.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void ReadText_Utf16_NeedsItsMark()
-    {
-        byte[] text = Encoding.Unicode.GetBytes("a 4");
-        Assert.Equal("a 4", HostsFile.ReadText("file", () => new MemoryStream([0xFF, 0xFE, .. text])));
-        PoolException error = Assert.Throws<PoolException>(() =>
-            HostsFile.ReadText("file", () => new MemoryStream(text))
-        );
-        Assert.Contains("file, line 1: a null byte", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

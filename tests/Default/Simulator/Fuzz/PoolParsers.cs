@@ -58,7 +58,7 @@ internal static class PoolParsers
             "a:4\r\na\r\nme@[fd00::9]:2 Memory=64GB\r@gpu+ssd/4/b\n2/:"u8.ToArray(),
             "c,d\ne slots=4 workers=2 labels=x,y # z"u8.ToArray(),
             "% hosts\n'a'. b. \"c\"\n.\n['d',\n e].\nf\n.\n"u8.ToArray(),
-            [.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes("a\u00a04\r\n")]
+            [.. Encoding.Unicode.Preamble, .. Encoding.Unicode.GetBytes("a 4\r\n")]
         ),
         new(
             "logins",

@@ -89,7 +89,7 @@ public abstract class PlatformTests(Platform platform) : IDisposable
     {
         await using Sshd sshd = await Sshd.StartAsync();
         // As Notepad saves it.
-        await File.WriteAllTextAsync(Here[".hosts.paxtor.txt"], $"\uFEFFlocalhost\r\n{Sshd.HostA} 2\r\n");
+        await File.WriteAllTextAsync(Here[".hosts.paxtor"], $"\uFEFFlocalhost\r\n{Sshd.HostA} 2\r\n");
         string program = await platform.BuildMixedAsync();
 
         (int code, string text) = await platform.RunInstalledAsync(

@@ -43,13 +43,16 @@ internal static class EndpointSetting
         return (options.FreePort, null);
     }
 
-    /// <summary>Cleans an endpoint, and removes the brackets around an IPv4 address.</summary>
+    /// <summary>Removes an endpoint's padding, and the brackets around an IPv4 address.</summary>
+    /// <exception cref="PaxtorConfigurationException">It is not ASCII.</exception>
     public static string? ReadListen(string? setting)
     {
-        string? given = TypedText.Unpad(setting);
-        if (given is null)
+        string? text = TypedText.Unpad(setting);
+        if (text is null)
             return null;
-        string text = TypedText.Clean(given);
+        // With a typographic dash, it would be the valid name of another host.
+        if (TypedText.Hint(text) is [_, ..] hint)
+            throw new PaxtorConfigurationException($"'{text}' is not a valid endpoint.{hint}");
         (string host, string port) = Split(text);
         bool hasBrackets = host.StartsWith('[') && host.EndsWith(']');
         return hasBrackets && IsAddress(host[1..^1], AddressFamily.InterNetwork) ? host[1..^1] + port : text;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Paxtor.Foundation.Text;
 using Paxtor.Quorum.Client;
 using Paxtor.Transport;
 
@@ -105,6 +106,6 @@ internal static class QuorumSetting
         new(
             $"'{entry}' in Paxtor:Quorum is not a valid voter: expected 'name@host:port', such as 'n1@n1.example:4700' "
                 + "(an IPv6 address goes in brackets). If a voter's address differs from the host in its name, write "
-                + "'n1@n1.example=10.1.0.1:4700'."
+                + $"'n1@n1.example=10.1.0.1:4700'.{TypedText.Hint(entry)}"
         );
 }

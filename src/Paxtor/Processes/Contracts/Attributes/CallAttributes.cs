@@ -77,7 +77,7 @@ internal static class CallAttributes
     {
         if (member.GetCustomAttribute<CallTimeoutAttribute>(inherit: false) is not { } attribute)
             return null;
-        string text = TypedText.Clean(attribute.Timeout ?? "");
+        string text = attribute.Timeout?.Trim() ?? "";
         if (text.Equals("infinite", StringComparison.OrdinalIgnoreCase))
             return new CallOptions { Timeout = Timeout.InfiniteTimeSpan };
         // .NET would read "30" as days, and "00:30" as minutes.
@@ -90,6 +90,7 @@ internal static class CallAttributes
             : throw new ContractException(
                 $"{NameOf(member)} has [CallTimeout(\"{text}\")]: expected a time above zero with a unit, such as 30s, "
                     + "500ms or 1m30s, or as 00:00:30, or \"infinite\"."
+                    + TypedText.Hint(text)
             );
     }
 

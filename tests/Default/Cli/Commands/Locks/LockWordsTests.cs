@@ -45,8 +45,6 @@ public sealed class LockWordsTests
     [InlineData("--Zk3_x9 -- cmd", "--Zk3_x9: cmd")]
     [InlineData("-sA_k -- cmd", "-sA_k: cmd")]
     [InlineData("-1 -- cmd", "-1: cmd")]
-    [InlineData("-- --odd-key cmd", "--odd-key: cmd")]
-    [InlineData("-n web@host -- -x -- cmd", "-x name=web@host: cmd")]
     [InlineData("--key=-n cmd", "-n: cmd")]
     [InlineData("--key -x -- cmd", "-x: cmd")]
     [InlineData("@daily --cluster @c echo @all", "@daily cluster=@c: echo @all")]
@@ -87,27 +85,20 @@ public sealed class LockWordsTests
         Assert.Contains(reason, Assert.Throws<FormatException>(() => Read(line)).Message, StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("-t 30 -- k echo --no-wait @a", "k timeout=30: echo --no-wait @a")]
-    [InlineData("--no-wait -- k echo -- a", "k no-wait: echo -- a")]
-    [InlineData("-- lock echo", "lock: echo")]
-    [InlineData("-- test echo", "test: echo")]
-    [InlineData("-- /bin/echo /bin/echo", "/bin/echo: /bin/echo")]
-    [InlineData("-- /etc/passwd echo", "/etc/passwd: echo")]
-    [InlineData("make echo --no-wait", "make no-wait: echo")]
-    [InlineData("-- '' echo", ": echo")]
-    [InlineData("'' echo", ": echo")]
-    [InlineData("-x -- echo", "-x: echo")]
-    [InlineData("-c --no-wait -- echo", "-c no-wait: echo")]
-    [InlineData("-a echo b", "-a: echo b")]
-    [InlineData("-n a@b k echo", "k name=a@b: echo")]
-    [InlineData("-n a@b -- k echo", "k name=a@b: echo")]
-    [InlineData("k echo a --no-wait -l", "k no-wait: echo a -l")]
-    [InlineData("k echo -t5 --cluster=c -- --cluster", "k timeout=5 cluster=c: echo --cluster")]
-    [InlineData("k echo --connection-string x", "k: echo --connection-string x")]
-    [InlineData("k --endpoints http://a http://b -- echo", "k: echo")]
-    [InlineData("--endpoints http://a http://b --engine etcd k -- echo", "k: echo")]
-    public void LineOfAnEarlierRelease_IsRead_IfItsProgramExists(string line, string meaning) =>
-        Assert.Equal(meaning, Read(line));
+    [InlineData("-t 30 -- k echo", "KEY -- COMMAND")]
+    [InlineData("-- --odd-key echo", "--key=KEY")]
+    [InlineData("-x -- echo", "--key=KEY")]
+    [InlineData("'' echo", "KEY -- COMMAND")]
+    [InlineData("--odd -- echo", "--key=--odd")]
+    [InlineData("k echo a --no-wait", "KEY -- COMMAND")]
+    [InlineData("k echo -t5 --cluster=c -- a", "KEY -- COMMAND")]
+    [InlineData("-n a@b k echo", "'--name a@b KEY'")]
+    [InlineData("k --endpoints http://a http://b -- echo", "by commas")]
+    [InlineData("-w 0,5 k echo", "such as 2.5")]
+    [InlineData("\u2013n echo echo", "U+2013")]
+    [InlineData("k \u2014no-wait -- echo", "U+2014")]
+    public void WrongLine_ShowsTheRightForm_EvenIfItsProgramExists(string line, string form) =>
+        Line_IsRefused(line, form);
 
     [Theory]
     [InlineData("--nonblock -- echo")]
@@ -139,33 +130,10 @@ public sealed class LockWordsTests
         Assert.Throws<FormatException>(() => Read($"@{file} -- env cmd"));
         File.WriteAllText(file, "# nightly\r\n-t 3\r\n\"a key\"");
         Assert.Equal("a key timeout=3: cmd", Read($"@{file} -- cmd"));
-        File.WriteAllText(folder["key"], "k");
-        File.WriteAllText(file, "-t 3");
-        Assert.Equal("k timeout=3: echo", Read($"@{folder["key"]} @{file} -- echo"));
-        Assert.Equal("k timeout=3: echo", Read($"@{folder["key"]} echo @{file}"));
-        foreach (string text in (string[])["#!/bin/sh\necho daily", $"-s @{file}"])
+        foreach (string text in (string[])["#!/bin/sh\necho daily", "k -t 3", $"-s @{file}"])
         {
             File.WriteAllText(file, text);
             Assert.Throws<FormatException>(() => Read($"@{file} -- cmd"));
-        }
-    }
-
-    [Theory]
-    [InlineData("0.5")]
-    [InlineData("0,5")]
-    public void Seconds_MayHaveAPointInEveryCulture(string seconds)
-    {
-        CultureInfo before = CultureInfo.CurrentCulture;
-        CultureInfo german = (CultureInfo)CultureInfo.InvariantCulture.Clone();
-        (german.NumberFormat.NumberDecimalSeparator, german.NumberFormat.NumberGroupSeparator) = (",", ".");
-        CultureInfo.CurrentCulture = german;
-        try
-        {
-            Assert.Equal("k timeout=0.5: cmd", Read($"-w {seconds} k cmd"));
-        }
-        finally
-        {
-            CultureInfo.CurrentCulture = before;
         }
     }
 

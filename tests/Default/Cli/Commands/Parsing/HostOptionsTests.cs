@@ -19,7 +19,7 @@ public sealed class HostOptionsTests : IDisposable
     [InlineData("a by rsh -J x,y,z, b", "-S", @"rsh -J x,,y\,z a,b")]
     [InlineData("localhost by rsh -x, localhost", "--ssh", "rsh -x", "-S", "localhost,:")]
     [InlineData("a by sh -c exec env rsh 'x y' \"$@\" sh", "-S", "rsh 'x y' a")]
-    [InlineData("a by rsh -T -p 2", "--remote-shell", "rsh", "-S", "a:2")]
+    [InlineData("a by rsh -p 2", "--ssh", "rsh", "-S", "a:2")]
     [InlineData("a, b 2", "-S", "@x/a,@y/2/b,c", "-S", "@x+y")]
     [InlineData("c", "-S", "@x/a,c,@c")]
     [NeedsLinux("sh")]
@@ -38,7 +38,7 @@ public sealed class HostOptionsTests : IDisposable
     [InlineData("/dev/zero is larger than", "--slf", "/dev/zero")]
     [InlineData("/nowhere cannot be read", "--slf", "/nowhere")]
     [InlineData("--host: 'a,b' is not a valid host name", "--host", "a,b")]
-    [InlineData("Use one", "--host", "a", "--ssh", "x", "--remote-shell", "y")]
+    [InlineData(@"'\ufeff# other hosts' has an invisible character", "-S", "a\n\ufeff# other hosts")]
     [InlineData("--master-host is 'm:80'", "--host", "a", "--master-host", "m:80")]
     [NeedsLinux("/dev/zero")]
     public void Apply_BadInput_NamesTheCause(string expected, params string[] arguments) =>

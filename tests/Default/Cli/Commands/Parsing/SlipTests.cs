@@ -13,7 +13,7 @@ public sealed class SlipTests
     [InlineData(64, "--from is empty", "secret new --role viewer --from $' \\r'", Traits = ["Run", "Full"])]
     [InlineData(64, "--key-prefix", "secret new --role member --from s --key-prefix", Traits = ["Run", "Full"])]
     [InlineData(64, "FILE is empty", "secret new ''", Traits = ["Run", "Full"])]
-    [InlineData(0, "--revocation-file is empty", "locks --revocation-file ''", Traits = ["Run", "Full"])]
+    [InlineData(64, "--revocation-file is empty", "locks --revocation-file ''", Traits = ["Run", "Full"])]
     public async Task Slip_IsNamed(int code, string message, string line)
     {
         await using SingleNode single = await SingleNode.StartAsync();

@@ -2,61 +2,73 @@ using System.CommandLine;
 using Microsoft.Extensions.Configuration;
 using Paxtor.Cli.Commands;
 using Paxtor.Cli.Parsing;
+using Paxtor.Etcd;
 using Paxtor.Hosting;
 using Paxtor.Node;
 
 namespace Paxtor.Cli.Tests.Commands;
 
-/// <summary>A value that is pasted from a document reads like its clean form.</summary>
+/// <summary>A value that a word processor has changed is refused, and the error names the character.</summary>
 public sealed class TypedTextTests
 {
     [Theory]
-    [InlineData("0 7,9 * * MON–FRI", " Europe/Berlin")]
-    [InlineData("0 7, 9 * * MON — FRI", "\uFEFFEurope/\u200BBerlin\r\n")]
-    [InlineData("“0\u00A07,9\u202F∗ * MON\u2011FRI”", "„Europe/Berlin“")]
-    [InlineData("`０ ７，９ ＊ * MON−FRI`", "'Europe/Berlin'")]
-    [InlineData("TZ=“Europe/Berlin” 0 7,9 * * MON-FRI", " UTC ")]
-    public void Schedule_IsStoredInItsCleanForm(string cron, string zone) =>
-        Assert.Equal(Schedule.Cron("0 7,9 * * MON-FRI", "Europe/Berlin").Encode(), Schedule.Cron(cron, zone).Encode());
+    [InlineData("0 7 * * MON\u2013FRI", "UTC", @"MON\u2013FRI", "character 12 is U+2013")]
+    [InlineData("0\u00A07 * * *", "UTC", @"0\u00a07", "U+00A0")]
+    [InlineData("TZ=\u201CUTC\u201D 0 7 * * *", "UTC", @"\u201cUTC", "U+201C")]
+    [InlineData("0 7 * * *", "Europe/\u200BBerlin", @"Europe/\u200bBerlin", "U+200B")]
+    public void Schedule_IsRefused(string cron, string zone, string shown, string character)
+    {
+        string message = Assert.Throws<ArgumentException>(() => Schedule.Cron(cron, zone)).Message;
+        Assert.Contains(shown, message, StringComparison.Ordinal);
+        Assert.Contains(character, message, StringComparison.Ordinal);
+    }
 
     [Fact]
-    public void Settings_AreRead_ButPathsAreKept()
-    {
-        using ConfigurationManager settings = new()
-        {
-            ["SessionTimeToLive"] = "３０ \u200B s",
-            ["Durability"] = "„Mem\u00ADory“",
-            ["DataDirectory"] = "a–b",
-        };
-        PaxtorOptions options = new();
-        new SettingBinder(new()).Bind(settings, options);
+    public void Schedule_IsStoredWithoutStraySpaces() =>
         Assert.Equal(
-            (TimeSpan.FromSeconds(30), DurabilityMode.Memory, "a–b"),
-            (options.SessionTimeToLive, options.Durability, options.DataDirectory)
+            Schedule.Cron("0 7,9 * * MON-FRI", "Europe/Berlin").Encode(),
+            Schedule.Cron(" 0\t7, 9  * * MON - FRI\r\n", " Europe/Berlin\r").Encode()
         );
-        Assert.Equal(QuorumSetting.Read(["n-1@db-1:4700"]), QuorumSetting.Read(["n–1@db\u20111：4700"]));
-        Assert.Equal("db-1:4700", EndpointSetting.ReadListen("db–1:\u200B4700"));
+
+    [Fact]
+    public void Address_NeverNamesAnotherHost()
+    {
+        Refuses("U+2013", static () => QuorumSetting.Read(["n\u20131@db:4700"]));
+        Refuses("U+2011", static () => QuorumSetting.Read(["n1@db=db\u20111:4700"]));
+        Refuses("U+2013", static () => EndpointSetting.ReadListen("db\u20131:4700"));
+        EtcdOptions etcd = new() { Endpoints = { "https://db\u20131:2379" } };
+        Refuses("U+2013", () => EtcdSettings.Read(etcd, "paxtor", TimeSpan.FromSeconds(1)));
+    }
+
+    [Fact]
+    public void Setting_IsRefused_ButAPathIsKept()
+    {
+        using ConfigurationManager settings = new() { ["Durability"] = "Mem\u00ADory", ["DataDirectory"] = "a\u2013b" };
+        PaxtorOptions options = new();
+        SettingFindings findings = new();
+        new SettingBinder(findings).Bind(settings, options);
+        Assert.Contains("U+00AD", Assert.Single(findings.Errors), StringComparison.Ordinal);
+        Assert.Equal("a\u2013b", options.DataDirectory);
     }
 
     [Theory]
-    [InlineData("status|--engine| Etcd\r|—json", "status|--engine|etcd|--json")]
-    [InlineData("status|–-timeout=“5”|--log|Error\u200B", "status|--timeout|5|--log|error")]
-    [InlineData("locks|A–b|--engine|ETCD|--etcd-prefix|A–b", "locks|A–b|--engine|etcd|--etcd-prefix|A–b")]
-    [InlineData("lock|--timeout|“5”|--|k|ls|—timeout|“5”", "lock|--timeout|5|--|k|ls|—timeout|“5”")]
-    [InlineData("locks|—json", "locks|—json")]
-    public void Options_AreRead_ButKeysAndCommandsAreKept(string typed, string clean)
+    [InlineData("locks \u2014json", "U+2014")]
+    [InlineData("locks release \u2013-cluster staging k", "U+2013")]
+    [InlineData("status --timeout \u201C5\u201D", "U+201C")]
+    public void Option_IsRefused(string line, string character)
     {
-        ParseResult parsed = TypedOptions.Parse(CommandTree.Create(), typed.Split('|'), new ParserConfiguration());
-        Assert.Empty(parsed.Errors);
-        Assert.Equal(clean.Split('|'), parsed.Tokens.Select(static t => t.Value));
+        ParseResult parsed = CommandTree.Create().Parse(line.Split(' '));
+        Assert.Contains(character, UnknownOptions.Check(parsed) ?? parsed.Errors[0].Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void ValuesOfAMap_AreRead()
+    public void ValueOfAMap_IsRefused()
     {
-        Assert.Equal(3, MapValues.Slots("–1", processors: 4));
-        Assert.Equal(10 << 20, MapValues.Size("10\u00A0MiB\r"));
-        Assert.Equal(TimeSpan.FromMinutes(90), MapValues.Time("--timeout", "“1 h 30 m”", allowsZero: false));
-        Assert.Throws<PaxtorConfigurationException>(() => MapValues.Time("--timeout", "1 30", allowsZero: false));
+        Refuses("U+2013", static () => MapValues.Slots("\u20131", processors: 4));
+        Refuses("U+00A0", static () => MapValues.Size("10\u00A0MiB"));
+        Refuses("U+202F", static () => MapValues.Time("--timeout", "1\u202Fh", allowsZero: false));
     }
+
+    private static void Refuses(string character, Func<object?> read) =>
+        Assert.Contains(character, Assert.Throws<PaxtorConfigurationException>(read).Message, StringComparison.Ordinal);
 }
