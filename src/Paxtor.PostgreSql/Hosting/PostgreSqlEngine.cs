@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Coordination;
+using Paxtor.Foundation.Loop;
 using Paxtor.Node;
 
 namespace Paxtor.PostgreSql;
@@ -45,8 +46,20 @@ internal sealed class PostgreSqlEngine(EngineSources sources, Func<bool> isDevel
         );
     }
 
-    internal override Task SettleAsync(PaxtorNode node) =>
-        node.OnStoreAsync(static store => ((PostgreSqlStore)store).ExpireOverdueAsync(LongestStart));
+    internal override async Task SettleAsync(PaxtorNode node)
+    {
+        CallFailure? failure = await node.OnStoreAsync(static store => WaitAsync((PostgreSqlStore)store))
+            .ConfigureAwait(false);
+        if (failure is { StopsStart: true })
+            throw new PaxtorConfigurationException(failure.Message);
+
+        [OnLoop]
+        static async ValueTask<CallFailure?> WaitAsync(PostgreSqlStore store)
+        {
+            await store.ExpireOverdueAsync(LongestStart);
+            return store.Condition.Failure;
+        }
+    }
 
     internal override SettingOrigin ReadServers()
     {

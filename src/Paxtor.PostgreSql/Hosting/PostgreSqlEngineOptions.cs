@@ -11,8 +11,8 @@ namespace Paxtor.PostgreSql;
 /// <see cref="AccessDeniedException"/>, so that their callers return theirs. With a connection string, it does
 /// so only on Linux, if its process has connections to that server. Idle ones count until Npgsql closes them, after
 /// <c>Connection Idle Lifetime</c>.</para>
-/// <para>Nodes vacuum the tables every 20,000 changes if their user owns them. At startup they update the routines of
-/// an earlier release if it owns those; otherwise they warn until an administrator runs the setup script again.</para>
+/// <para>Nodes vacuum the tables every 20,000 changes if their user owns them. They update outdated routines if it
+/// owns those; otherwise they do not start until an administrator has run the setup script again.</para>
 /// <para>A node overrides the isolation level, and raises <c>synchronous_commit</c> to <c>on</c>, for its own
 /// transactions only. Reads wait until the last write is durable, so they too can fail while a synchronous standby is
 /// missing. A node whose writes fail for a TTL gives up its session.</para>

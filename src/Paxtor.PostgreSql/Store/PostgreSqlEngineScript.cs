@@ -7,7 +7,8 @@ namespace Paxtor.PostgreSql;
 /// </summary>
 public static class PostgreSqlEngineScript
 {
-    /// <summary>The version of the routines and indexes. A node updates those of a lower one.</summary>
+    /// <summary>The version of the routines and indexes that a node needs.</summary>
+    /// <remarks>Raising it stops the nodes whose user does not own the routines, until the script has run.</remarks>
     internal const string Version = "2";
 
     private const int MaxNameBytes = 63;

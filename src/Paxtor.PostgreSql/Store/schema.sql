@@ -211,8 +211,8 @@ END $$;
 --
 -- The target -1 makes a visible revision durable: by the end of the caller's commit, it is. That has no routine of its
 -- own, since "pg_restore --clean" of an older dump fails if the schema has one more. Nor has the target -3, which
--- holds if the schema has at least the version in number. Nodes of version 1 ask with -2, for which their own routine
--- ignores the number.
+-- holds if the schema has at least the version in number. So does -2, with which a program of version 1 decides whether
+-- to replace these routines with its own.
 CREATE OR REPLACE FUNCTION {schema}.paxtor_holds(
   c bigint, first bytea, stop bytea, target integer, op integer, number bigint, operand bytea
 ) RETURNS boolean LANGUAGE plpgsql AS $$

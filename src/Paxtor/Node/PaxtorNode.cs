@@ -320,8 +320,16 @@ public sealed class PaxtorNode : IAsyncDisposable
         read.HasNoLog = loggerFactory is null;
         PaxtorNode node = new(read, loggerFactory ?? NullLoggerFactory.Instance);
         await node.StartAsync(cancellationToken).ConfigureAwait(false);
-        await node.SettleAsync(cancellationToken).ConfigureAwait(false);
-        return node;
+        try
+        {
+            await node.SettleAsync(cancellationToken).ConfigureAwait(false);
+            return node;
+        }
+        catch
+        {
+            await node.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
     }
 
     /// <summary>
@@ -418,7 +426,7 @@ public sealed class PaxtorNode : IAsyncDisposable
     }
 
     /// <summary>See <see cref="StoreEngine.SettleAsync"/>. Call it once, after the start.</summary>
-    /// <remarks>The node runs either way, so the token only ends the wait.</remarks>
+    /// <remarks>The token only ends the wait, and does not fail the start.</remarks>
     internal async Task SettleAsync(CancellationToken cancellationToken)
     {
         Task settled = settings.Engine is { } engine ? engine.SettleAsync(this) : Task.CompletedTask;

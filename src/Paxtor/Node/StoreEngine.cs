@@ -45,6 +45,7 @@ public abstract class StoreEngine
     public abstract ICoordinationStore CreateStore(StoreEngineContext context);
 
     /// <summary>Delays the end of a node's start while it cleans up after nodes that have crashed.</summary>
+    /// <exception cref="PaxtorConfigurationException">The node cannot use the store until that is set up.</exception>
     internal virtual Task SettleAsync(PaxtorNode node) => Task.CompletedTask;
 
     /// <summary>The addresses of the engine's servers and their source, for the log. Null if it has none.</summary>

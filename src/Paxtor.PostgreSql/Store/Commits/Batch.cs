@@ -59,10 +59,7 @@ internal sealed class Batch
     /// <summary>Its last revision if it was answered before it was durable; otherwise null.</summary>
     public long? DeferredRevision => Numbers.Length > Count + 1 ? Numbers[^1] : null;
 
-    /// <summary>Whether it only reads, and the routine of an earlier release has not locked the tables first.</summary>
-    public bool MayMissRows => !Writes && Found.Length == Count;
-
-    /// <summary>The queues that it has left, for <see cref="LockQueueFloors"/>; null with earlier routines.</summary>
+    /// <summary>The queues that it has left, for <see cref="LockQueueFloors"/>; null for none.</summary>
     public byte[]? NewFloors => Found.ElementAtOrDefault(Count);
 
     /// <summary>
@@ -106,8 +103,8 @@ internal sealed class Batch
                     Floors.Add(known.OfEntry(Keys[i]!));
                     break;
                 case StepKind.GetOldest or StepKind.GetRange or StepKind.Count:
-                    // The range may be only a part of the queue, so the step's unused value names the queue. A routine
-                    // that takes the range itself for the queue would miss entries; it ignores a negative floor.
+                    // The range may be only a part of the queue, so the step's unused value names the queue. The sign
+                    // keeps locks safe if a script puts back routines of version 1, which would take the range for it.
                     (byte[]? queue, long floor) = known.Around(Keys[i]!, Stops[i]!);
                     Values[i] = queue;
                     Floors.Add(-floor);

@@ -1,10 +1,7 @@
 namespace Paxtor.PostgreSql;
 
 /// <summary>A faster way to run a step. <c>commit.sql</c> has the same list of names.</summary>
-/// <remarks>
-/// The routines of earlier releases ignore it, and a restore can bring those back at any time. So the steps must be
-/// right without it.
-/// </remarks>
+/// <remarks>The routine may give a shortcut up, or not know it, so the steps must be right without it.</remarks>
 internal enum Shortcut
 {
     None,

@@ -2,20 +2,19 @@
 -- records the new revision, and makes it durable. It commits before it answers, so a stalled client holds no lock.
 --
 -- A step is one element of each array from kinds to vals: its kind, mode, jump, arg, key, stop and val. After the args
--- of the steps, further sections may follow, which the nodes and routines of earlier releases do not know:
+-- of the steps, these sections follow, of which all but the first are optional:
 --
 --   flush      one number: -1 if the batch may be answered before its flush, or the revision of such a batch, which
 --              this one flushes, or 0. See DeferredFlush.cs.
 --   floors     for each step, a revision below which its lock's queue has no entries, or 0. Only steps with a floor use
---              the index paxtor_kv_queue. The sign matters only to earlier routines. See LockQueueFloors.cs.
+--              the index paxtor_kv_queue. The sign is ignored. See LockQueueFloors.cs.
 --   shortcuts  for each step, a faster way to run it, numbered from 1, or 0. See Shortcut.cs.
 --   reaches    for each step, the last step of the set that it begins, or the operand of another shortcut.
 --
 -- The answer has a number and an item for each step, and then:
 --
 --   numbers    the first step that did not run, and the batch's revision if its flush is deferred.
---   items      the new floors of the queues that the batch has left. That this element exists also tells a node that
---              no rewrite of a table has hidden rows from its read.
+--   items      the new floors of the queues that the batch has left.
 CREATE OR REPLACE PROCEDURE {schema}.paxtor_commit(
   c bigint, known bigint, writes boolean, answer_limit integer, hint text,
   kinds integer[], modes integer[], jumps integer[], args bigint[], keys bytea[], stops bytea[], vals bytea[],
@@ -24,7 +23,6 @@ CREATE OR REPLACE PROCEDURE {schema}.paxtor_commit(
 DECLARE
   -- The sections of args.
   steps constant integer := cardinality(kinds);
-  is_earlier_node constant boolean := cardinality(args) = steps;
   may_defer_flush constant boolean := args[steps + 1] IS NOT DISTINCT FROM -1;
   deferred constant bigint := nullif(greatest(args[steps + 1], 0), 0);
   floors constant bigint[] := args[steps + 2:2 * steps + 1];
@@ -497,9 +495,7 @@ BEGIN
     DECLARE
       successors bytea; -- Events without a revision, which name the first entry of each queue that was left.
     BEGIN
-      IF hint = '' AND is_earlier_node THEN
-        NULL; -- No waiter watches any of the keys, and the node keeps no floors.
-      ELSIF cardinality(released) = 1 THEN -- The statement for several takes longer to start.
+      IF cardinality(released) = 1 THEN -- The statement for several takes longer to start.
         k := substr(released[1], 1, length(released[1]) - 16);
         IF released_floors[1] > 0 THEN
           SELECT created INTO n FROM {schema}.paxtor_kv

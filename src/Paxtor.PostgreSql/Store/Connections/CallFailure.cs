@@ -32,6 +32,9 @@ internal sealed record CallFailure(string Message, FailureKind Kind)
     /// <summary>Whether the database or the tables do not exist.</summary>
     public bool IsAbsence { get; init; }
 
+    /// <summary>Whether a node must not start, since the routines are outdated.</summary>
+    public bool StopsStart { get; init; }
+
     public bool ClosesConnection => Kind is FailureKind.Unknown or FailureKind.Unusable;
 
     /// <summary>Whether the error says that the schema, a table or a routine does not exist.</summary>
@@ -47,6 +50,8 @@ internal sealed record CallFailure(string Message, FailureKind Kind)
         string server = $"PostgreSQL at {settings.Server}";
         if (error is PaxtorConfigurationException)
             return new CallFailure(error.Message, FailureKind.Denied);
+        if (error is OutdatedRoutinesException)
+            return new CallFailure(error.Message, FailureKind.Denied) { StopsStart = true };
         PostgresException? refusal = error as PostgresException ?? Inner(error);
         if (refusal is null)
             return new CallFailure($"The connection to {server} failed: {Sentence(error)}", FailureKind.Unknown);

@@ -21,7 +21,6 @@ internal sealed class StoreRoutines : IDisposable
     private readonly bool hasOwnBackend;
     private readonly FloorIndex floorIndex;
     private NpgsqlCommand? commit;
-    private NpgsqlCommand? readFiles;
     private NpgsqlCommand? renew;
     private NpgsqlCommand? poll;
 
@@ -61,7 +60,7 @@ internal sealed class StoreRoutines : IDisposable
 
     /// <summary>Identifies the files of the keys and changes. A rewritten head fails the call by itself.</summary>
     /// <remarks>
-    /// A snapshot misses rows of a table that pg_repack or ALTER TABLE rewrites meanwhile, so a read is repeated until
+    /// A snapshot misses rows of a table that pg_repack or ALTER TABLE rewrites meanwhile, so a poll is repeated until
     /// it finds the same files as the one before.
     /// </remarks>
     private string TableFilesSql =>
@@ -124,19 +123,9 @@ internal sealed class StoreRoutines : IDisposable
         Set(commit, 10, batch.Stops);
         Set(commit, 11, batch.Values);
 
-        while (true)
-        {
-            (batch.Numbers, batch.Found) = Execute(commit, known, static row =>
-                (row.GetFieldValue<long[]>(0), row.GetFieldValue<byte[]?[]>(1))
-            );
-            if (!batch.MayMissRows)
-                return;
-            readFiles ??= Command($"SELECT {TableFilesSql}, $1, $2");
-            string files = Execute(readFiles, known, static row => row.GetString(0));
-            if (files == tableFiles)
-                return;
-            tableFiles = files;
-        }
+        (batch.Numbers, batch.Found) = Execute(commit, known, static row =>
+            (row.GetFieldValue<long[]>(0), row.GetFieldValue<byte[]?[]>(1))
+        );
     }
 
     /// <summary>Returns the TTL in seconds, or 0 if the lease has ended.</summary>
@@ -192,7 +181,6 @@ internal sealed class StoreRoutines : IDisposable
     public void Dispose()
     {
         commit?.Dispose();
-        readFiles?.Dispose();
         renew?.Dispose();
         poll?.Dispose();
         connection.Dispose();

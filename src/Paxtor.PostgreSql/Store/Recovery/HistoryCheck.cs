@@ -19,6 +19,7 @@ internal sealed partial class HistoryCheck(NpgsqlConnection connection, EngineSe
     private const int TimeoutSeconds = 30;
 
     private readonly string schema = Statements.Quote(settings.Schema);
+    private readonly SchemaSetup setup = new(connection, settings, log);
 
     /// <param name="known">The highest revision that the node has seen.</param>
     public void Run(long known)
@@ -26,7 +27,6 @@ internal sealed partial class HistoryCheck(NpgsqlConnection connection, EngineSe
         if (known == 0)
             ClusterCheck.Run(connection, settings);
         bool isReconnect = known != 0 || settings.Reset.WasOpened;
-        SchemaSetup setup = new(connection, settings, log);
         try
         {
             Open(known);
@@ -39,17 +39,15 @@ internal sealed partial class HistoryCheck(NpgsqlConnection connection, EngineSe
             setup.RunScript();
             Open(known);
         }
-
-        // A command leaves the update to the application's nodes.
-        bool isCommand = settings.OnAbsent is not null;
-        if (!isReconnect && !isCommand)
-            setup.UpdateRoutines();
     }
 
     private void Open(long known)
     {
         using ReplicaWait replicas = new(connection);
         string? denial = CheckOrigin(known);
+        // A restore can bring old routines back. The check above waits for its end, and until the call below, the
+        // connections that are still open cannot use them.
+        setup.RequireRoutines();
         bool wasReset = known != 0 && settings.Reset.NeedsNoPause(connection, settings);
         string call = $"CALL {schema}.paxtor_open($1, $2, $3, NULL)";
         string outcome = (string)connection.Run(TimeoutSeconds, call, settings.ClusterId, settings.Cluster, known)!;

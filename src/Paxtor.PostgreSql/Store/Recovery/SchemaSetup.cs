@@ -13,36 +13,32 @@ internal sealed partial class SchemaSetup(NpgsqlConnection connection, EngineSet
 
     private const string TooLarge = "the update pauses all writes while it indexes paxtor_kv, which is large";
 
-    /// <summary>The routines of all releases serve the nodes of all releases, so a failure only costs speed.</summary>
-    public void UpdateRoutines()
+    private readonly string schema = Statements.Quote(settings.Schema);
+
+    /// <summary>Updates the routines if they are older than <see cref="PostgreSqlEngineScript.Version"/>.</summary>
+    /// <exception cref="OutdatedRoutinesException">That is left to an administrator.</exception>
+    public void RequireRoutines()
     {
+        if (HasVersion())
+            return;
+        object? isLarge = connection.Run(
+            TimeoutSeconds,
+            $"SELECT pg_relation_size('{schema}.paxtor_kv') > {MaxIndexedMebibytes << 20} "
+                + $"AND to_regclass('{schema}.paxtor_kv_queue') IS NULL"
+        );
+        if (isLarge is true)
+            throw new OutdatedRoutinesException(settings, TooLarge);
+
         try
         {
-            string schema = Statements.Quote(settings.Schema);
-            // An older routine takes this for a comparison that fails.
-            object? isCurrent = connection.Run(
-                TimeoutSeconds,
-                $"SELECT {schema}.paxtor_holds(0, NULL, NULL, -3, 0, {PostgreSqlEngineScript.Version}, NULL)"
-            );
-            if (isCurrent is true)
-                return;
-            object? isLarge = connection.Run(
-                TimeoutSeconds,
-                $"SELECT pg_relation_size('{schema}.paxtor_kv') > {MaxIndexedMebibytes << 20} "
-                    + $"AND to_regclass('{schema}.paxtor_kv_queue') IS NULL"
-            );
-            if (isLarge is true)
-            {
-                LogNotUpdated(log, TooLarge, settings.Schema);
-                return;
-            }
-
-            RunScript();
+            connection.Run(TimeoutSeconds, PostgreSqlEngineScript.Create(settings.Schema));
             LogUpdated(log, settings.Schema);
         }
         catch (PostgresException e) when (e.InvariantSeverity == "ERROR")
         {
-            LogNotUpdated(log, e.MessageText, settings.Schema);
+            // Another node, or a restore that was about to end, may have been faster.
+            if (!HasVersion())
+                throw new OutdatedRoutinesException(settings, e.MessageText);
         }
     }
 
@@ -63,21 +59,20 @@ internal sealed partial class SchemaSetup(NpgsqlConnection connection, EngineSet
         }
     }
 
+    /// <summary>Routines that do not know this question take it for a comparison that fails.</summary>
+    private bool HasVersion() =>
+        connection.Run(
+            TimeoutSeconds,
+            $"SELECT {schema}.paxtor_holds(0, NULL, NULL, -3, 0, {PostgreSqlEngineScript.Version}, NULL)"
+        )
+            is true;
+
     [LoggerMessage(
         EventId = 973,
         Level = LogLevel.Information,
         Message = "Updated the routines in the schema {Schema}."
     )]
     private static partial void LogUpdated(ILogger log, string schema);
-
-    [LoggerMessage(
-        EventId = 974,
-        Level = LogLevel.Warning,
-        Message = "The routines in PostgreSQL are from an earlier release, and slower. This node cannot "
-            + "update them: {Reason}. Have an administrator run the output of "
-            + "'paxtor postgres script --schema {Schema}'."
-    )]
-    private static partial void LogNotUpdated(ILogger log, string reason, string schema);
 
     [LoggerMessage(EventId = 952, Level = LogLevel.Debug, Message = "Another node has set the schema up: {Reason}")]
     private static partial void LogSetUpByOther(ILogger log, string reason);
