@@ -111,24 +111,6 @@ internal static partial class QueueLog
     public static partial void Postponed(ILogger log, string job, string queue, TimeSpan delay, string reason);
 
     [LoggerMessage(
-        EventId = 712,
-        Level = LogLevel.Warning,
-        Message = "The job {Job} of the queue {Queue}, and perhaps others, was enqueued or changed by an older version "
-            + "of Paxtor, and runs with an empty PaxtorRequestContext. If its handler needs a tenant or user from "
-            + "there, upgrade all instances, and enqueue recurring jobs again with Replace."
-    )]
-    public static partial void UnknownContext(ILogger log, string job, string queue);
-
-    [LoggerMessage(
-        EventId = 713,
-        Level = LogLevel.Warning,
-        Message = "The node {Node} runs jobs of the queue {Queue} with an older version of Paxtor, which gives them an "
-            + "empty PaxtorRequestContext although they were enqueued with one. If their handler needs a tenant or "
-            + "user from there, pause the queue until that node is upgraded."
-    )]
-    public static partial void OlderWorker(ILogger log, string node, string queue);
-
-    [LoggerMessage(
         EventId = 714,
         Level = LogLevel.Warning,
         Message = "The {Queues} queues of this node can run {Workers} jobs at once, which may exhaust a database's "
@@ -173,11 +155,10 @@ internal static partial class QueueLog
     public static partial void DeclarationRemoved(ILogger log, string job, string queue);
 
     [LoggerMessage(
-        EventId = 719,
-        Level = LogLevel.Warning,
-        Message = "The recurring job {Job} of the queue {Queue}, and perhaps others, was changed by an older version "
-            + "of Paxtor. If that replaced it for another tenant or user, it still runs with the PaxtorRequestContext "
-            + "of the earlier enqueue. To be sure, enqueue it again with Replace."
+        EventId = 721,
+        Level = LogLevel.Information,
+        Message = "This node cannot migrate the indexes of the queue {Queue}, so it may list too few recurring and "
+            + "failing jobs until another node has. {Reason}"
     )]
-    public static partial void EarlierContext(ILogger log, string job, string queue);
+    public static partial void NotMigrated(ILogger log, string queue, string reason);
 }

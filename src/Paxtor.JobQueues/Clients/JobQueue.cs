@@ -71,7 +71,7 @@ internal sealed class JobQueue<TJob> : JobQueue, IJobQueue<TJob>, IOutboxQueue<T
 
     private async Task<EnqueueResult> SendAsync(NewJob job, CancellationToken cancellationToken)
     {
-        long size = job.Record.Size + job.Record.Context!.Length;
+        long size = job.Record.Size + job.Record.Context.Length;
         long pending = Interlocked.Add(ref pendingBytes, size);
         try
         {

@@ -27,9 +27,6 @@ internal sealed class JobSearch(PaxtorNode node, string queue)
     /// <summary>The most steps of a <see cref="JobScan"/> in a call.</summary>
     private const int MaxSteps = 50;
 
-    /// <summary>The most jobs of a stage among which a call looks for recurring jobs that are not indexed.</summary>
-    private const int MaxUnindexed = 500;
-
     private static readonly JobStage[] AllStages =
     [
         JobStage.Failed,
@@ -74,7 +71,9 @@ internal sealed class JobSearch(PaxtorNode node, string queue)
     {
         CheckCount(count);
         byte[] afterId = after is null ? [] : JobCursor.Decode(after);
-        return NodeQueues.Of(node).ReadAsync(queue, s => ReadRecurringAsync(s, afterId, count), cancellationToken);
+        return NodeQueues
+            .Of(node)
+            .ReadAsync(queue, s => ReadRecurringAsync(s, afterId, count, cancellationToken), cancellationToken);
     }
 
     private static void CheckCount(int count)
@@ -124,46 +123,34 @@ internal sealed class JobSearch(PaxtorNode node, string queue)
     }
 
     [OnLoop]
-    private static async ValueTask<JobPage> ReadRecurringAsync(QueueStore store, byte[] afterId, int count)
+    private async ValueTask<JobPage> ReadRecurringAsync(
+        QueueStore store,
+        byte[] afterId,
+        int count,
+        CancellationToken cancellationToken
+    )
     {
+        await NodeQueues.Of(node).MigrateAsync(store, cancellationToken);
         StoreKey index = store.Keys.Recurring;
         KeyRange range = KeyRange.Between(index.Append(afterId).Append([0]), KeyRange.Prefix(index).End);
-        // A job that a node of 8f85121c has created lacks its entry until a worker's IndexRepair has added it.
-        TransactionResult read = await store.ReadAsync(
-            QueueStore.First(range, count + 1),
-            QueueStore.First(KeyRange.Prefix(store.Keys.Index(JobStage.Scheduled)), MaxUnindexed),
-            QueueStore.First(KeyRange.Prefix(store.Keys.Index(JobStage.Running)), MaxUnindexed)
-        );
-        KeyValue[] indexed = read.Results[0].Items;
-        bool hasMore = indexed.Length > count;
-        if (hasMore)
-            range = KeyRange.Between(range.Start, indexed[^1].Key);
-        IEnumerable<string> ids = read
-            .Results.SelectMany(static result => result.Items)
-            .Select(QueueKeys.IdOf)
-            .Distinct()
-            .Where(id => range.Contains(index.Append(id).Span))
-            .OrderBy(id => index.Append(id));
+        // One entry more than fits the page shows whether there is a next one.
+        KeyValue[] entries = (await store.ReadAsync(QueueStore.First(range, count + 1))).Results[0].Items;
+        string[] ids = [.. entries.Take(count).Select(QueueKeys.IdOf)];
 
         List<QueuedJob> jobs = [];
         foreach (string[] some in ids.Chunk(JobScan.StepSize))
         {
             foreach (JobVersion version in await store.ReadJobsAsync(some))
             {
-                if (version.Job?.Recurrence is null)
-                    continue;
-                if (jobs.Count == count)
-                    return new JobPage(jobs, After(jobs[^1].Id));
-                jobs.Add(QueuedJob.Of(version.Job));
+                // The job may have changed since its entry was read.
+                if (version.Job?.Recurrence is not null)
+                    jobs.Add(QueuedJob.Of(version.Job));
             }
         }
 
-        if (!hasMore)
-            return new JobPage(jobs, null);
-        // The last job may be one without an entry, which lies beyond the last entry of the page.
-        string lastIndexed = QueueKeys.IdOf(indexed[^2]);
-        return new JobPage(jobs, After(jobs.Select(static j => j.Id).Append(lastIndexed).MaxBy(StoreKey.FromText)!));
-
-        static string After(string id) => Base64Url.EncodeToString(StoreKey.FromText(id).Span);
+        return new JobPage(
+            jobs,
+            entries.Length > count ? Base64Url.EncodeToString(StoreKey.FromText(ids[^1]).Span) : null
+        );
     }
 }

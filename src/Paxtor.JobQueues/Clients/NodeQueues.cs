@@ -17,6 +17,9 @@ internal sealed class NodeQueues
 
     private readonly Dictionary<string, QueueClient> clients = new(StringComparer.Ordinal);
 
+    /// <summary>The queues whose migration the store has denied to this node. On the loop.</summary>
+    private readonly HashSet<string> readOnlyQueues = new(StringComparer.Ordinal);
+
     private NodeQueues(PaxtorNode node)
     {
         Node = node;
@@ -63,6 +66,29 @@ internal sealed class NodeQueues
     {
         CheckName(queue);
         return RunAsync(runtime => change(ClientOf(runtime, queue)), cancellationToken);
+    }
+
+    /// <summary>Finishes the <see cref="IndexMigration"/> for a reader, since a queue may have no workers.</summary>
+    /// <remarks>A reader that may not write, or whose store is full, gets the indexes as they are.</remarks>
+    [OnLoop]
+    public async ValueTask MigrateAsync(QueueStore queue, CancellationToken cancellationToken)
+    {
+        string name = queue.Keys.Name;
+        bool mayWrite = KeyAccess.Refuse(Node.Started.Settings.Security.Access, Node.Name, name) is null;
+        if (!mayWrite || readOnlyQueues.Contains(name))
+            return;
+        try
+        {
+            IndexMigration migration = new(queue);
+            while (await migration.StepAsync())
+                cancellationToken.ThrowIfCancellationRequested();
+        }
+        catch (StoreException e) when (e is PermissionDeniedException || queue.Store.HasQuorum)
+        {
+            if (e is PermissionDeniedException)
+                readOnlyQueues.Add(name);
+            QueueLog.NotMigrated(Log, name, e.Message);
+        }
     }
 
     /// <summary>Starts the node if needed, runs code on its loop, and translates the store's errors.</summary>

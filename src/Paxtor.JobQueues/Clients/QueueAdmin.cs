@@ -28,7 +28,7 @@ internal sealed class QueueAdmin(NodeQueues queues) : IJobQueues
     }
 
     public Task<JobQueueInfo?> GetAsync(string queue, CancellationToken cancellationToken = default) =>
-        queues.ReadAsync(queue, ReadInfoAsync, cancellationToken);
+        queues.ReadAsync(queue, store => ReadInfoAsync(store, cancellationToken), cancellationToken);
 
     public async IAsyncEnumerable<QueuedJob> ListJobsAsync(
         string queue,
@@ -51,12 +51,18 @@ internal sealed class QueueAdmin(NodeQueues queues) : IJobQueues
         [EnumeratorCancellation] CancellationToken cancellationToken = default
     )
     {
-        NodeQueues.CheckName(queue);
-        StoreKey index = new QueueKeys(queue).Failing;
+        StoreKey index = await queues.ReadAsync(queue, MigrateAsync, cancellationToken).ConfigureAwait(false);
         await foreach (StoredJob job in ReadIndexAsync(queue, index, cancellationToken).ConfigureAwait(false))
         {
             if (job.IsFailing)
                 yield return QueuedJob.Of(job);
+        }
+
+        [OnLoop]
+        async ValueTask<StoreKey> MigrateAsync(QueueStore store)
+        {
+            await queues.MigrateAsync(store, cancellationToken);
+            return store.Keys.Failing;
         }
     }
 
@@ -86,9 +92,15 @@ internal sealed class QueueAdmin(NodeQueues queues) : IJobQueues
         queues.ChangeAsync(queue, static client => client.SetPausedAsync(isPaused: false), cancellationToken);
 
     [OnLoop]
-    private static async ValueTask<JobQueueInfo?> ReadInfoAsync(QueueStore queue)
+    private async ValueTask<JobQueueInfo?> ReadInfoAsync(QueueStore queue, CancellationToken cancellationToken)
     {
         QueueSummary summary = await QueueSummary.ReadAsync(queue);
+        if (summary.NeedsMigration)
+        {
+            await queues.MigrateAsync(queue, cancellationToken);
+            summary = await QueueSummary.ReadAsync(queue);
+        }
+
         return queue.Head.Revision == 0 ? null : summary.Info;
     }
 

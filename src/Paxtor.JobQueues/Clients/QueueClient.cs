@@ -37,7 +37,6 @@ internal sealed class QueueClient(QueueStore queue, TimeSpan patience)
     )
     {
         StoredJob record = job.Record.Id.Length > 0 ? job.Record : job.Record with { Id = NewId() };
-        queue.OlderNodes.OnEnqueue(record);
         JobChange? claim = record.Due <= queue.Now && writer.IsIdle ? queue.OfferToWorkers?.Invoke(record.Id) : null;
         writer.Submit(
             new JobChange(record.Id, (old, moment) => JobTransitions.Enqueue(old, record, job.Replaces, moment))
@@ -99,7 +98,7 @@ internal sealed class QueueClient(QueueStore queue, TimeSpan patience)
             await queue.ReadHeadAsync();
             Operation[] puts =
             [
-                Operation.Put(keys.Queue, new QueueProto(isPaused, queue.Head.BacklogLimit ?? 0).ToArray()),
+                .. QueueHead.Write(keys, queue.Head.Revision, isPaused, queue.Head.BacklogLimit),
                 Operation.Put(keys.Signal, QueueSignal.Inspect.Encode()),
             ];
             Transaction change = new([Compare.ModIs(keys.Queue, queue.Head.Revision)], puts, []);

@@ -28,9 +28,7 @@ internal sealed class DeclaredJob
     public static StoredJob? Remove(StoredJob? job, ulong version)
     {
         StoredJob? latest = job?.Successor ?? job;
-        // An older node drops the flag together with the mark of an empty context.
-        bool isDeclared = latest is { IsDeclared: true } or { Context: null };
-        return isDeclared && VersionOf(latest!) == version ? JobTransitions.Delete(job) : job;
+        return latest is { IsDeclared: true } && VersionOf(latest) == version ? JobTransitions.Delete(job) : job;
     }
 
     /// <summary>The transition that makes a job as it is declared. An unchanged schedule keeps its next run.</summary>

@@ -57,7 +57,6 @@ internal static class JobTransitions
             {
                 Arguments = job.Arguments,
                 Context = job.Context,
-                MayHaveEarlierContext = job.MayHaveEarlierContext,
                 IsDeclared = job.IsDeclared,
                 Successor = null,
             };

@@ -56,7 +56,7 @@ internal sealed class QueueBatch(QueueStore queue, Session session, BatchReads r
         replacesLimit = storedLimit is not null && limit != storedLimit;
         bool writesQueue = limit != storedLimit || (Writes && headRevision == 0);
         if (writesQueue)
-            edit.Operations.Add(Operation.Put(queue.Keys.Queue, new QueueProto(moment.IsPaused, limit ?? 0).ToArray()));
+            edit.Operations.AddRange(QueueHead.Write(queue.Keys, headRevision, moment.IsPaused, limit));
         readsHead = writesQueue || headRevision == 0 || edit.Growth.Size > 0;
     }
 

@@ -33,7 +33,7 @@ internal sealed record QueueCounter(StoreKey Name)
 
     public static StoreKey RandomName(QueueStore queue)
     {
-        // Nodes of 8f85121c use the first names. They would write a renamed counter again, without its generation.
+        // Stored queues have their renamed counters in the second range. Using both would double what each read sums.
         int first = queue.Store.Limits.RewritesPerKey is null ? 0 : Choices;
         return queue.Keys.Counts.Append(QueueKeys.Number(first + queue.Loop.Random.Next(Choices)));
     }

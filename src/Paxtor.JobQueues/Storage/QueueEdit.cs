@@ -50,13 +50,11 @@ internal sealed class QueueEdit(QueueKeys keys, BatchReads reads)
 
             signal = signal.With(after);
             Operations.Add(Operation.Put(record, after.Encode()));
-            StoreKey[] hints = keys.HintsOf(after);
             foreach (StoreKey entry in keys.EntriesOf(after))
             {
                 needed.Add(entry);
-                // Rewriting the entry of a running job would change the token that JobFence expects. A hint is missing
-                // if an older node has written the job.
-                if (!oldEntries.Contains(entry) || hints.Contains(entry))
+                // Rewriting the entry of a running job would change the token that JobFence expects.
+                if (!oldEntries.Contains(entry))
                     Operations.Add(Operation.Put(entry, QueueKeys.EntryValueOf(after)));
             }
         }

@@ -30,6 +30,17 @@ internal sealed class QueueHead(QueueKeys keys)
         },
     ];
 
+    /// <summary>Returns the operations that write a queue's record. A new queue needs no migration.</summary>
+    /// <param name="keys">The queue.</param>
+    /// <param name="revision">The record's mod revision, which the transaction must compare.</param>
+    /// <param name="isPaused">See <see cref="IsPaused"/>.</param>
+    /// <param name="backlogLimit">See <see cref="BacklogLimit"/>.</param>
+    public static Operation[] Write(QueueKeys keys, long revision, bool isPaused, long? backlogLimit)
+    {
+        Operation put = Operation.Put(keys.Queue, new QueueProto(isPaused, backlogLimit ?? 0).ToArray());
+        return revision == 0 ? [put, Operation.Put(keys.Migrated, default)] : [put];
+    }
+
     public void Update(TransactionResult read)
     {
         KeyValue? queue = read.Results[^2].First;

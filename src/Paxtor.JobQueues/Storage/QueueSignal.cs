@@ -41,7 +41,7 @@ internal sealed record QueueSignal
             JobStage.Ready => this with
             {
                 ReadyFrom = Math.Min(job.At, ReadyFrom ?? job.At),
-                OnlyJob = ReadyFrom is null && job.Size + (job.Context?.Length ?? 0) <= MaxIncludedSize ? job : null,
+                OnlyJob = ReadyFrom is null && job.Size + job.Context.Length <= MaxIncludedSize ? job : null,
             },
             JobStage.Scheduled => this with { ScheduledFrom = Math.Min(job.At, ScheduledFrom ?? job.At) },
             JobStage.Running when job.Stop != JobStop.None => this with { NeedsInspection = true },

@@ -34,8 +34,6 @@ internal sealed class QueueStore(string name, NodeServices node, ILogger log)
 
     public QueueHead Head => field ??= new QueueHead(Keys);
 
-    public OlderNodes OlderNodes => field ??= new OlderNodes(this);
-
     /// <summary>
     /// Whether an enqueue may replace <see cref="QueueHead.BacklogLimit"/>. That makes all writers retry, so nodes with
     /// different limits, as in a rolling update, must not do it at each commit.

@@ -17,7 +17,8 @@ internal sealed record QueueSummary(
     long Revision
 )
 {
-    public bool HasOlderWorkers { get; init; }
+    /// <summary>Whether the <see cref="IndexMigration"/> has yet to finish.</summary>
+    public bool NeedsMigration { get; init; }
 
     /// <summary>The earliest <see cref="StoredJob.At"/> of a blocked job.</summary>
     public long? FirstBlocked { get; init; }
@@ -39,6 +40,7 @@ internal sealed record QueueSummary(
             ReadFirst(JobStage.Scheduled, floors.Scheduled),
             ReadFirst(JobStage.Blocked, floors.Blocked),
             Operation.Get(KeyRange.Prefix(keys.Failing), countOnly: true),
+            Operation.Get(keys.Migrated),
             .. queue.Head.Reads,
         ];
         TransactionResult read = await queue.ReadAsync(reads);
@@ -75,7 +77,7 @@ internal sealed record QueueSummary(
         };
         return new QueueSummary(info, workers, ready, scheduled, read.Revision)
         {
-            HasOlderWorkers = Array.Exists(read.Results[0].Items, QueueKeys.IsOlderWriter),
+            NeedsMigration = queue.Head.Revision != 0 && !IndexMigration.IsDone(read.Results[5].First),
             FirstBlocked = blocked,
         };
 

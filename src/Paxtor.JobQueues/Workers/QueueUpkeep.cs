@@ -22,9 +22,10 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
     private readonly LoopAutoResetEvent wake = new(queue.Loop);
     private readonly IndexSweep scheduled = new(queue, workers.Writer, JobStage.Scheduled, JobTransitions.Elapse);
     private readonly JobExpiry expiry = new(queue, workers.Writer, keepFailed);
-    private readonly IndexRepair indexRepair = new(queue);
+    private readonly IndexMigration migration = new(queue);
     private IWatch? watch;
     private bool isStopped;
+    private bool isMigrating;
 
     /// <summary>The timestamp of the next inspection.</summary>
     private long inspectAt;
@@ -165,12 +166,14 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
         }
 
         await expiry.StepAsync(session);
+        if (isMigrating)
+            await MigratePageAsync();
 
         double milliseconds = Math.Min(
             Time.Until(inspectAt).TotalMilliseconds,
             (scheduledFrom - queue.Now) ?? long.MaxValue
         );
-        return expiry.HasWork ? TimeSpan.Zero : TimeSpan.FromMilliseconds(Math.Ceiling(milliseconds));
+        return expiry.HasWork || isMigrating ? TimeSpan.Zero : TimeSpan.FromMilliseconds(Math.Ceiling(milliseconds));
     }
 
     private async ValueTask InspectAsync(Session session)
@@ -180,7 +183,6 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
         QueueSummary summary = await ReadSummaryAsync(session);
         watch ??= queue.Store.Watch(new WatchRequest(KeyRange.Single(queue.Keys.Signal), summary.Revision + 1), this);
         QueueTelemetry.Publish(queue, [summary.Info]);
-        indexRepair.Notice(summary.HasOlderWorkers);
 
         int rank = Array.IndexOf(summary.Workers, session.Lease.Value);
         if (rank < 0)
@@ -202,7 +204,21 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
         if (rank != 0)
             return;
         expiry.Begin();
-        await indexRepair.StepAsync(hasFailingEntries: summary.Info.Failing > 0);
+        isMigrating = summary.NeedsMigration;
+    }
+
+    private async ValueTask MigratePageAsync()
+    {
+        try
+        {
+            isMigrating = await migration.StepAsync();
+        }
+        catch (StoreException e)
+        {
+            // Even if it lasts, the node must advance the jobs that are due. The next inspection resumes.
+            isMigrating = false;
+            queue.Report(e);
+        }
     }
 
     private async ValueTask<QueueSummary> ReadSummaryAsync(Session session)
@@ -245,7 +261,7 @@ internal sealed class QueueUpkeep(QueueStore queue, QueueWorkers workers, TimeSp
             Operation.Put(keys.Signal, QueueSignal.Inspect.Encode(), session.Lease),
         ];
         if (queue.Head.Revision == 0)
-            puts.Add(Operation.Put(keys.Queue, default));
+            puts.AddRange(QueueHead.Write(keys, revision: 0, isPaused: false, backlogLimit: null));
         // A late copy must overwrite neither the number of the writer's last commit nor a pause.
         Compare[] conditions = [Compare.CreateIs(own, 0), Compare.ModIs(keys.Queue, queue.Head.Revision)];
         await queue.Store.CommitAsync(new Transaction(conditions, [.. puts], []));

@@ -220,7 +220,6 @@ internal sealed class QueueWorkers
             }
 
             RunningAttempt attempt = new(queue, options, session, result.Stored);
-            queue.OlderNodes.OnAttempt(attempt.Job);
             running.Add(worker, attempt);
             if (Upkeep.InspectionRevision > result.Stored.Revision)
                 Upkeep.InspectSoon(); // A request to stop the job may have overtaken this answer.

@@ -148,8 +148,8 @@ internal sealed class RunningAttempt(QueueStore queue, JobQueueOptions options, 
                 VisibleText.Line(Info.Id),
                 Info.Number
             );
-            if (Job.Context is { Length: > 0 } context)
-                CallContext.Current = CallContext.Read(context);
+            if (Job.Context.Length > 0)
+                CallContext.Current = CallContext.Read(Job.Context);
             Func<RunningAttempt, Task> handler = binder(Job.Arguments);
             // The thread pool may have been starved, or the process paused, since the claim.
             if (!IsCutShort)

@@ -4,8 +4,8 @@ namespace Paxtor.JobQueues;
 
 /// <summary>Makes the queues of a backup from their jobs' records. Jobs that were running are ready again.</summary>
 /// <remarks>
-/// The stored indexes are not used: a cluster restored from an older command's backup has none, and voters of older
-/// versions return records of different moments.
+/// The stored indexes are not used: the queue may not be migrated yet, and a cluster that was restored from a backup of
+/// 3de42c50's command has none at all.
 /// </remarks>
 internal static class QueueBackup
 {
@@ -70,6 +70,7 @@ internal static class QueueBackup
         foreach ((string key, int count) in admitted)
             yield return (keys.Admitted(key), new AdmittedCountProto(count, 1).ToArray());
         yield return (keys.Counts.Append(QueueKeys.Number(0)), counts.Encode());
+        yield return (keys.Migrated, []);
     }
 
     /// <summary>

@@ -15,11 +15,12 @@ namespace Paxtor.JobQueues;
 /// paxtor/wake/q/NAME/STAGE/ AT ORDER ID         the index of each stage but "running"; see EntryValueOf
 ///                   /running/ LEASE WORKER      the same; its revision is the attempt's fencing token
 ///                   /line/KEY 0xFF PLACE ORDER ID   the same, for the blocked jobs of a key
-///                   /recurring/ID               the same, for recurring jobs; see HintsOf
-///                   /failing/ID                 the same, for StoredJob.IsFailing; see HintsOf
+///                   /recurring/ID               the same, for recurring jobs
+///                   /failing/ID                 the same, for StoredJob.IsFailing
+///                   /migrated                   empty once those two are complete; see IndexMigration
 ///                   /gate/KEY                   AdmittedCount, while the key has admitted jobs
 ///                   /count/ NUMBER [GENERATION] QueueCounts, in one of several counters; see QueueCounter
-///                   /history                    QueueHistory, which is not rebuilt; 8f85121c does not add to it
+///                   /history                    QueueHistory, which is not rebuilt
 ///                   /relayed                    rewritten whenever keys under from/ are deleted
 ///                   /worker/ LEASE              under that lease: a writer's commit; see WriterValue and CommitStamp
 ///                   /client/ LEASE              the same
@@ -50,6 +51,7 @@ internal sealed class QueueKeys
         Receipts = WellKnownKeys.QueuedJobPrefix.Append($"{name}/from/");
         Recurring = indexes.Append("recurring/");
         Failing = indexes.Append("failing/");
+        Migrated = indexes.Append("migrated");
         Relayed = indexes.Append("relayed");
         Counts = indexes.Append("count/");
         History = indexes.Append("history");
@@ -77,6 +79,8 @@ internal sealed class QueueKeys
     public StoreKey Recurring { get; }
 
     public StoreKey Failing { get; }
+
+    public StoreKey Migrated { get; }
 
     public StoreKey Relayed { get; }
 
@@ -127,11 +131,9 @@ internal sealed class QueueKeys
         return bytes;
     }
 
-    /// <summary>Returns the value of a writer's key: the version 1, and the number of its last commit.</summary>
+    /// <summary>Returns the value of a writer's key: the number of its last commit.</summary>
+    /// <remarks>The first byte is only for nodes of protocol 2, which warn of a worker whose value lacks it.</remarks>
     public static byte[] WriterValue(long commit) => [1, .. Number(commit)];
-
-    /// <summary>Whether a writer's key is that of an 8f85121c node, whose value is empty or only the number.</summary>
-    public static bool IsOlderWriter(KeyValue writer) => writer.Value.Length <= sizeof(long);
 
     /// <summary>Returns the value of a job's index entries: its id and, if it is ready, a null byte and key.</summary>
     public static byte[] EntryValueOf(StoredJob job) =>
@@ -166,15 +168,13 @@ internal sealed class QueueKeys
     public StoreKey BlockedOf(string key) => indexes.Append($"line/{key}").Append([0xFF]);
 
     /// <summary>Returns the index entries of a job, that of its stage first.</summary>
-    public StoreKey[] EntriesOf(StoredJob job) =>
-        job.Recurrence is null ? StageEntriesOf(job) : [.. StageEntriesOf(job), .. HintsOf(job)];
-
-    /// <summary>Returns those of a job's index entries that 8f85121c does not maintain, and workers repair.</summary>
-    public StoreKey[] HintsOf(StoredJob job)
+    public StoreKey[] EntriesOf(StoredJob job)
     {
+        StoreKey[] ofStage = StageEntriesOf(job);
         if (job.Recurrence is null)
-            return [];
-        return job.IsFailing ? [Recurring.Append(job.Id), Failing.Append(job.Id)] : [Recurring.Append(job.Id)];
+            return ofStage;
+        StoreKey recurring = Recurring.Append(job.Id);
+        return job.IsFailing ? [.. ofStage, recurring, Failing.Append(job.Id)] : [.. ofStage, recurring];
     }
 
     /// <summary>Returns the job of a record, or null if it is none of this queue's jobs, or is malformed.</summary>

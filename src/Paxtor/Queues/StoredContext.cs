@@ -5,29 +5,27 @@ namespace Paxtor.JobQueues;
 
 /// <summary>How a queued job keeps the request context of its enqueue.</summary>
 /// <remarks>
-/// <para>Nodes of 8f85121c drop new fields whenever they change a job or relay it from an outbox, so the context is
-/// appended to a field that they keep: <c>trace_parent</c> is <c>TRACE HASH BASE64</c>.</para>
-/// <para>When such a node replaces the arguments of a recurring job, it keeps that field too. The hash is that of the
-/// arguments, so that the new ones never run under the context of the old.</para>
+/// The field <c>trace_parent</c> is <c>TRACE HASH BASE64</c>. The hash is that of the arguments for which the context
+/// was stored. A recurring job whose arguments 8f85121c has replaced still has the field, and must not run with it.
 /// </remarks>
 internal static class StoredContext
 {
     /// <summary>Returns the value of a job's field <c>trace_parent</c>.</summary>
     public static string Encode(StoredJob job) =>
-        job.Context is null or []
+        job.Context is []
             ? job.TraceParent
             : $"{job.TraceParent} {HashOf(job.Arguments)} {Convert.ToBase64String(job.Context)}";
 
     /// <exception cref="WireFormatException">The context is malformed.</exception>
-    public static (string TraceParent, byte[]? Context) Decode(StoredJobProto job)
+    public static (string TraceParent, byte[] Context) Decode(StoredJobProto job)
     {
         string field = job.TraceParent;
         string[] parts = field.Contains(' ', StringComparison.Ordinal) ? field.Split(' ') : [];
         if (parts is not [string traceParent, string hash, string context])
-            return (field, job.IsContextCertain ? [] : null);
+            return (field, []);
         try
         {
-            return (traceParent, hash == HashOf(job.Arguments) ? Convert.FromBase64String(context) : null);
+            return (traceParent, hash == HashOf(job.Arguments) ? Convert.FromBase64String(context) : []);
         }
         catch (FormatException e)
         {

@@ -48,18 +48,15 @@ internal sealed record StoredJob
     /// <summary>Whether the application chose the id, which then stays taken for a while after completion.</summary>
     public bool HasOwnId { get; init; }
 
-    /// <summary>Whether a declaration has written it last, rather than an enqueue. An older node drops it.</summary>
+    /// <summary>Whether a declaration has written it last, rather than an enqueue.</summary>
     public bool IsDeclared { get; init; }
 
     /// <summary>The W3C id of the span that enqueued it.</summary>
     public string TraceParent { get; init; } = "";
 
-    /// <summary>The request context of its enqueue. Null if that is unknown, because of an older node.</summary>
+    /// <summary>The request context of its enqueue. Empty for none.</summary>
     /// <seealso cref="StoredContext"/>
-    public byte[]? Context { get; init; }
-
-    /// <summary>Whether it recurs, and an older node has changed it, perhaps for another tenant.</summary>
-    public bool MayHaveEarlierContext { get; init; }
+    public byte[] Context { get; init; } = [];
 
     public long Enqueued { get; init; }
 
@@ -109,14 +106,14 @@ internal sealed record StoredJob
     /// <summary>The job that replaces this one when its running attempt has ended.</summary>
     public StoredJob? Successor { get; init; }
 
-    /// <summary>Null unless it recurs and has run. An older node drops it.</summary>
+    /// <summary>Null unless it recurs and has run.</summary>
     public LastRun? LastRun { get; init; }
 
     /// <summary>Whether it recurs, and no run has completed since an attempt failed.</summary>
     public bool IsFailing => Recurrence is not null && Stage != JobStage.Failed && Error is not ("" or CancelledError);
 
     /// <summary>The bytes that it counts against the backlog limit. Indexes repeat the id and the key.</summary>
-    /// <remarks>Nodes of all releases must agree on it, so it leaves out the <see cref="Context"/>.</remarks>
+    /// <remarks>Stored counts include it, so it cannot change. It leaves out the <see cref="Context"/>.</remarks>
     public long Size =>
         Overhead + Arguments.Length + Bytes(Error) + (4 * Bytes(Id)) + (2 * Bytes(Key)) + (Successor?.Size ?? 0);
 
@@ -126,7 +123,7 @@ internal sealed record StoredJob
         StoredJobProto read = StoredJobProto.Read(bytes);
         if (!Enum.IsDefined((JobStage)read.Stage) || !StoredJobProto.Read(read.Successor).Successor.IsEmpty)
             throw new WireFormatException("it is not the record of a job");
-        (string traceParent, byte[]? context) = StoredContext.Decode(read);
+        (string traceParent, byte[] context) = StoredContext.Decode(read);
         return new StoredJob
         {
             Id = id,
@@ -138,7 +135,6 @@ internal sealed record StoredJob
             IsDeclared = read.IsDeclared,
             TraceParent = traceParent,
             Context = context,
-            MayHaveEarlierContext = context is { Length: > 0 } && !read.IsContextCertain && !read.Recurrence.IsEmpty,
             Enqueued = StoredTime.Check(read.Enqueued),
             Due = StoredTime.Check(read.Due),
             NextDue = StoredTime.Check(read.NextDue),
@@ -169,7 +165,7 @@ internal sealed record StoredJob
             HasOwnId = HasOwnId,
             IsDeclared = IsDeclared,
             TraceParent = StoredContext.Encode(this),
-            IsContextCertain = Context is not null && !MayHaveEarlierContext,
+            IsContextCertain = true, // Only for nodes of protocol 2, which warn of a job without it.
             Enqueued = Enqueued,
             Due = Due,
             NextDue = NextDue,

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
 using Paxtor.Etcd;
 using Paxtor.JobQueues;
 using Paxtor.PostgreSql;
@@ -10,6 +11,7 @@ namespace Paxtor.Workers;
 // so it may use no newer API. It shuts down when its standard input closes.
 //   It reads "ID KEY DELAY FAILURES", with "-" for no key and the delay in milliseconds, enqueues that job in the queue
 //   "work", and answers "ACK id" or "UNKNOWN id". For each attempt, it prints "RAN id token" or "THREW id token".
+//   A job's key is also its tenant, without which it fails for good. Warnings go to the standard error.
 //   A job of the queue "checks" names a file, and fails while that exists.
 internal static class BusyQueueWorker
 {
@@ -38,6 +40,8 @@ internal static class BusyQueueWorker
     private static IHost Build(string name, string engine)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Logging.SetMinimumLevel(LogLevel.Warning);
+        builder.Logging.AddConsole(static options => options.LogToStandardErrorThreshold = LogLevel.Trace);
         builder.AddPaxtor(options =>
         {
             options.Name = name;
@@ -61,6 +65,7 @@ internal static class BusyQueueWorker
 
     private static async Task EnqueueAsync(IJobQueue<int> queue, int failures, EnqueueOptions options)
     {
+        PaxtorRequestContext.Set("tenant", options.Key);
         try
         {
             await queue.EnqueueAsync(failures, options);
@@ -77,6 +82,8 @@ internal static class BusyQueueWorker
     {
         public async Task RunAsync(int job, JobAttempt attempt, CancellationToken cancellationToken)
         {
+            if (PaxtorRequestContext.Get("tenant") != attempt.Key)
+                throw new FailJobException("The job has lost its tenant.");
             // The work takes time, so that a backlog forms, and a crash interrupts some jobs.
             using PeriodicTimer work = new(TimeSpan.FromMilliseconds(20));
             await work.WaitForNextTickAsync(cancellationToken);

@@ -36,7 +36,7 @@ const results = { completed: ['Completed', ''], failed: ['Failed', 'bad'], cance
  * @param {Job} job
  */
 export function lastRunOf({ lastRun, isFailing }) {
-  // An older node records no run, and a newer one may record an unknown result.
+  // A job may have no recorded run, and a newer node may record an unknown result.
   if (!lastRun)
     return isFailing ? h('span', { class: 'bad' }, 'Failed') : h('span', { class: 'soft' }, 'None recorded');
   const { result, ended, milliseconds } = lastRun;

@@ -39,6 +39,9 @@ internal sealed class QueueInstance : IAsyncDisposable
         }
     }
 
+    /// <summary>Returns the warnings and errors that it has logged, once it has exited.</summary>
+    public Task<string> LogAsync() => process.ErrorsAsync();
+
     public async Task StopAsync()
     {
         Close();

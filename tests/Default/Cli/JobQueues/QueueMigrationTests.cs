@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Paxtor.Cli.Tests.Migration;
 using Paxtor.Cli.Tests.Processes;
+using Paxtor.Coordination;
 using Paxtor.JobQueues;
 
 namespace Paxtor.Cli.Tests.JobQueues;
@@ -26,16 +27,7 @@ public sealed class QueueMigrationTests : IDisposable
     public async Task Jobs_RunInOrder_AfterARestore_AndAfterAMove()
     {
         await using LocalQuorum home = await LocalQuorum.StartAsync(DurabilityMode.Disk);
-        using (IHost host = await StartAsync<Troubled>(options => options.Quorum.Add(home.Address)))
-        {
-            PaxtorNode node = host.Services.GetRequiredService<PaxtorNode>();
-            await FillAsync(node);
-            await RunAsync("backup", folder["online"], "--quorum", home.Address);
-            // A graceful shutdown would leave no running job.
-            await node.KillAsync();
-        }
-
-        await RunAsync("sessions", "end", "app", "-y", "--watch", "0", "--quorum", home.Address);
+        await FillAndLeaveAsync(home, _ => RunAsync("backup", folder["online"], "--quorum", home.Address));
         string exported = await RunAsync("migrate", "export", folder["moved"], "--quorum", home.Address);
         Assert.Matches(@"with reminders: 0;.*\nJob queues: 1; their waiting, running and failed jobs: 8\.", exported);
         await using AnyEngine away = await AnyEngine.StartAsync(EngineKind.Postgres);
@@ -60,37 +52,55 @@ public sealed class QueueMigrationTests : IDisposable
         }
     }
 
-    /// <summary>A command that knows no queues copies the jobs without their indexes.</summary>
+    /// <summary>A backup of 3de42c50's command has the jobs without any of their indexes.</summary>
     [Fact]
-    [Trait("Run", "Long")]
-    public async Task BackupOfAnOlderCommand_IsRepaired_ByAnExportAndImport()
+    public async Task QueueWithoutIndexes_IsRepaired_ByAnExportAndImport()
     {
-        string old = Path.Combine(await OldRelease.BuildAsync("3de42c50"), "Paxtor.Cli");
         await using LocalQuorum home = await LocalQuorum.StartAsync(DurabilityMode.Disk);
-        using (IHost host = await StartAsync<Troubled>(options => options.Quorum.Add(home.Address)))
+        await FillAndLeaveAsync(home, static async node =>
         {
-            PaxtorNode node = host.Services.GetRequiredService<PaxtorNode>();
-            await FillAsync(node);
-            Assert.Equal(0, (await ChildProcess.RunAsync(old, "backup", folder["old"], "--quorum", home.Address)).Code);
-            await node.KillAsync();
-        }
+            Transaction delete = Transaction.Of(Operation.Delete(KeyRange.Prefix(QueueKeys.AllIndexes)));
+            await node.OnStoreAsync(store => store.CommitAsync(delete));
+        });
 
-        string listen = $"127.0.0.1:{OwnPorts.Take()}";
-        string voter = $"restored@{listen}";
-        await RunAsync("restore", folder["old"], "--quorum", voter, "--to", folder["restored"]);
-        PaxtorOptions single = new()
-        {
-            Name = "restored@127.0.0.1",
-            Listen = listen,
-            Quorum = { PaxtorOptions.SingleQuorum },
-            DataDirectory = Directory.GetDirectories(folder["restored"]).Single(),
-        };
-        await using PaxtorNode restored = await PaxtorNode.StartAsync(single.Patient());
-        await Wait.UntilAsync(() => restored.Status.HasQuorum);
-        await RunAsync("migrate", "export", folder["moved"], "--quorum", voter);
+        await RunAsync("migrate", "export", folder["moved"], "--quorum", home.Address);
         await using LocalQuorum away = await LocalQuorum.StartAsync(DurabilityMode.Disk);
         await RunAsync("migrate", "import", folder["moved"], "--quorum", away.Address);
         await CheckAsync(options => options.Quorum.Add(away.Address));
+    }
+
+    /// <summary>That command meets the marker of the migration in a cluster and in a file, and exports none.</summary>
+    [Fact]
+    [Trait("Run", "Long")]
+    public async Task CommandOfTheLastRelease_ImportsListsAndExportsTheQueue()
+    {
+        string old = Path.Combine(await OldRelease.BuildAsync(Tree.Releases()[^1]), "Paxtor.Cli");
+        await using LocalQuorum home = await LocalQuorum.StartAsync(DurabilityMode.Disk);
+        await FillAndLeaveAsync(home, static _ => Task.CompletedTask);
+        await RunAsync("migrate", "export", folder["new"], "--quorum", home.Address);
+
+        await using AnyEngine between = await AnyEngine.StartAsync(EngineKind.Postgres);
+        await RunProgramAsync(old, ["migrate", "import", folder["new"], .. between.Arguments]);
+        Assert.Contains(Queue, await RunProgramAsync(old, ["queues", .. between.Arguments]), StringComparison.Ordinal);
+        await RunProgramAsync(old, ["migrate", "export", folder["old"], .. between.Arguments]);
+
+        await RunAsync("migrate", "import", folder["old"], "--replace", "--quorum", home.Address);
+        await CheckAsync(options => options.Quorum.Add(home.Address));
+    }
+
+    /// <summary>Fills the queue through a node that then crashes, so that a job stays running.</summary>
+    private static async Task FillAndLeaveAsync(LocalQuorum quorum, Func<PaxtorNode, Task> beforeCrash)
+    {
+        using (IHost host = await StartAsync<Troubled>(options => options.Quorum.Add(quorum.Address)))
+        {
+            PaxtorNode node = host.Services.GetRequiredService<PaxtorNode>();
+            await FillAsync(node);
+            await beforeCrash(node);
+            // A graceful shutdown would leave no running job.
+            await node.KillAsync();
+        }
+
+        await RunAsync("sessions", "end", "app", "-y", "--watch", "0", "--quorum", quorum.Address);
     }
 
     private static async Task FillAsync(PaxtorNode node)
@@ -132,6 +142,8 @@ public sealed class QueueMigrationTests : IDisposable
         Assert.Equal((true, 2, 3, 2, 1), (info.IsPaused, info.Ready, info.Blocked, info.Scheduled, info.Failed));
         Assert.Contains("No disk", (await queues.GetJobAsync(Queue, "failed"))?.Error, StringComparison.Ordinal);
         Assert.Empty(ran);
+        JobSearch search = new(host.Services.GetRequiredService<PaxtorNode>(), Queue);
+        Assert.Equal("recurring", Assert.Single((await search.ListRecurringAsync(null, 10, default)).Jobs).Id);
 
         await queues.ResumeAsync(Queue);
         await UntilDrainedAsync();
@@ -169,9 +181,11 @@ public sealed class QueueMigrationTests : IDisposable
         return host;
     }
 
-    private static async Task<string> RunAsync(params string[] arguments)
+    private static Task<string> RunAsync(params string[] arguments) => RunProgramAsync("Paxtor.Cli", arguments);
+
+    private static async Task<string> RunProgramAsync(string program, string[] arguments)
     {
-        (int code, string output, string errors) = await ChildProcess.RunAsync("Paxtor.Cli", arguments);
+        (int code, string output, string errors) = await ChildProcess.RunAsync(program, arguments);
         Assert.True(code == 0, $"{arguments[0]} {arguments[1]} exits with {code}: {errors}");
         return output;
     }

@@ -67,47 +67,6 @@ public sealed class QueueUpgradeTests : IAsyncDisposable
         await RunAsync(built, engine.Address, engine.ClientOptions("operator"), static (_, _) => Task.CompletedTask);
     }
 
-    [Fact]
-    public async Task RequestContext_SurvivesOldWorkers_AndEachSideThatLacksItIsReported()
-    {
-        string built = await OldRelease.BuildAsync(Tree.Releases()[^1]);
-        await using AnyEngine engine = await AnyEngine.StartAsync(EngineKind.Postgres);
-        QueueInstance old = new(CopyOldWorker(built), "old", engine.Address, OnAttempt);
-        started.Add(old);
-        Assert.True(await old.EnqueueAsync("by-old", key: null, delay: 3_600_000, failures: 0));
-        TestLog log = new();
-        await using PaxtorNode node = await PaxtorNode.StartAsync(engine.ClientOptions("new"), log);
-        IJobQueues queues = node.GetJobQueues();
-        await Wait.ForAsync(() => queues.GetAsync("work"), static queue => queue!.Nodes == 1);
-
-        PaxtorRequestContext.Set("tenant", "acme");
-        await node.GetJobQueue<int>("work").EnqueueAsync(int.MaxValue, new() { Id = "by-new" });
-        PaxtorRequestContext.Clear();
-        await log.UntilAsync("The node old@127.0.0.1 runs jobs of the queue work with an older version");
-        await Wait.UntilAsync(() => attempts.Count >= 2);
-        await old.StopAsync();
-
-        ConcurrentDictionary<string, string?> tenants = [];
-        JobBinder binder = _ =>
-            attempt =>
-            {
-                tenants[attempt.Info.Id] = PaxtorRequestContext.Get("tenant");
-                return Task.CompletedTask;
-            };
-        await NodeQueues.Of(node).ChangeAsync("work", StartWorkers, default);
-        await queues.RetryAsync("work", "by-old");
-        await queues.RetryAsync("work", "by-new");
-        await Wait.UntilAsync(() => tenants.Count == 2);
-        Assert.Equal(("acme", null), (tenants["by-new"], tenants["by-old"]));
-        await log.UntilAsync("The job by-old of the queue work, and perhaps others, was enqueued or changed by");
-
-        ValueTask<bool> StartWorkers(QueueClient client)
-        {
-            new QueueWorkers(client.Queue, new JobQueueOptions(), binder).Start();
-            return ValueTask.FromResult(true);
-        }
-    }
-
     private static string? KeyOf(string sender) => sender.StartsWith("free", StringComparison.Ordinal) ? null : sender;
 
     private static string IdOf(string sender, int number) => $"{sender}/{number:D6}";
@@ -120,15 +79,17 @@ public sealed class QueueUpgradeTests : IAsyncDisposable
         Task sending = Task.WhenAll(Senders.Select(SendAsync));
         // Today's node comes second, so that the release creates the schema and the queues.
         await UntilAllWorkAsync();
-        await using PaxtorNode node = await PaxtorNode.StartAsync(client);
+        TestLog log = new();
+        await using PaxtorNode node = await PaxtorNode.StartAsync(client, log);
         IJobQueues queues = node.GetJobQueues();
+        PaxtorRequestContext.Set("tenant", "acme");
         foreach (string id in Checks)
         {
             EnqueueOptions recurring = new() { Id = id, Schedule = Schedule.Every(TimeSpan.FromSeconds(1)) };
             await node.GetJobQueue<string>("checks").EnqueueAsync(Broken, recurring);
         }
 
-        // The checks change at each step, so each version repairs what the other has seen fail.
+        // The checks change at each step, so each version completes what the other has seen fail.
         await SetChecksAsync(queues, fail: true);
         foreach (bool isOld in (bool[])[false, true, false])
         {
@@ -150,6 +111,7 @@ public sealed class QueueUpgradeTests : IAsyncDisposable
         foreach (QueueInstance instance in instances)
             await instance.StopAsync();
         AssertAttempts();
+        await AssertNoVersionWarningsAsync(log);
 
         void Start(int index, bool isOld)
         {
@@ -227,6 +189,16 @@ public sealed class QueueUpgradeTests : IAsyncDisposable
                 job => fail ? job!.Error?.Contains("is broken", StringComparison.Ordinal) == true : job!.Error is null
             );
         }
+
+        await Wait.ForAsync(() => queues.GetAsync("checks"), queue => queue!.Failing == (fail ? Checks.Length : 0));
+    }
+
+    private async Task AssertNoVersionWarningsAsync(TestLog own)
+    {
+        string[] logs = await Task.WhenAll(started.Select(static instance => instance.LogAsync()));
+        Assert.Contains(logs, static log => log.Contains("of the queue work failed", StringComparison.Ordinal));
+        foreach (string log in logs.Append(own.ToString()))
+            Assert.DoesNotMatch(@"older (node|version of)|earlier release|outdated|protocol \d", log);
     }
 
     private async Task AssertCompletedAsync(IJobQueues queues)
@@ -267,7 +239,7 @@ public sealed class QueueUpgradeTests : IAsyncDisposable
         int shared = attempts.GroupBy(static a => a.Id).Count(static job => job.DistinctBy(IsOld).Count() == 2);
         Assert.True(shared > 0, "No job was retried by the other version.");
         TestContext.Current.TestOutputHelper!.WriteLine(
-            $"{acknowledged.Count} jobs, {attempts.Count} attempts, {attempts.Count(IsOld)} of them by-old instances;"
+            $"{acknowledged.Count} jobs, {attempts.Count} attempts, {attempts.Count(IsOld)} of them by old instances;"
                 + $" both versions attempted {shared} jobs."
         );
 

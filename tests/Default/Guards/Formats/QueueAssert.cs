@@ -31,6 +31,7 @@ internal static class QueueAssert
     {
         IJobQueues queues = observer.GetJobQueues();
         await HasJobsAsync(queues, fixture, isCopy);
+        await FindsRecurringJobsAsync(observer);
         // Before a worker starts, which in an old fixture would find some of them due.
         foreach (string id in Retried)
             Assert.True(await queues.RetryAsync(Mail, id));
@@ -78,6 +79,22 @@ internal static class QueueAssert
         }
 
         Assert.Equal(stored, listed);
+    }
+
+    /// <summary>Their indexes must agree with the records, although no worker has run yet.</summary>
+    private static async Task FindsRecurringJobsAsync(PaxtorNode observer)
+    {
+        IJobQueues queues = observer.GetJobQueues();
+        List<QueuedJob> all = await QueuedJobs.AllAsync(queues, Mail);
+        JobPage recurring = await new JobSearch(observer, Mail).ListRecurringAsync(null, JobSearch.MaxCount, default);
+        List<QueuedJob> failing = await queues.ListFailingJobsAsync(Mail).ToListAsync();
+
+        Assert.Equal(IdsOf(all.Where(static job => job.Schedule is not null)), IdsOf(recurring.Jobs));
+        Assert.Equal(IdsOf(all.Where(static job => job.IsFailing)), IdsOf(failing));
+        Assert.Contains("recurring-retrying", IdsOf(failing));
+        Assert.Equal(failing.Count, (await queues.GetAsync(Mail))!.Failing);
+
+        static string[] IdsOf(IEnumerable<QueuedJob> jobs) => [.. jobs.Select(static job => job.Id).Order()];
     }
 
     private static async Task<IHost> StartWorkerAsync(Cluster cluster, ConcurrentQueue<string> ran)

@@ -58,7 +58,8 @@ internal static class RecordText
         {
             case ["paxtor", "state", "w", var queue, "job", var id]:
                 StoredJob job = StoredJob.Decode(id, value);
-                return ($"queued job {queue} {id} {QueuedJob(job)}", job.Encode());
+                byte[] encoded = StoredJobProto.Read(value).IsContextCertain ? job.Encode() : Unflagged(job.Encode());
+                return ($"queued job {queue} {id} {QueuedJob(job)}", encoded);
             case ["paxtor", "state", "w", var queue, "declared", var id]:
                 DeclarationProto read = DeclarationProto.Read(value);
                 byte[] written = new DeclarationProto(read.Application, read.Version).ToArray();
@@ -68,6 +69,14 @@ internal static class RecordText
             default:
                 return ($"queue {Escape(key.Span.ToArray())} {Convert.ToHexString(value)}", value);
         }
+    }
+
+    /// <summary>Removes the flag for nodes of protocol 2, which a rewrite adds to the jobs of 8f85121c.</summary>
+    private static byte[] Unflagged(ReadOnlySpan<byte> job)
+    {
+        StoredJobProto read = StoredJobProto.Read(job);
+        byte[] successor = read.Successor.IsEmpty ? [] : Unflagged(read.Successor);
+        return (read with { IsContextCertain = false, Successor = successor }).ToArray();
     }
 
     private static string QueuedJob(StoredJob j) =>

@@ -1,5 +1,3 @@
-using Paxtor.Coordination;
-
 namespace Paxtor.JobQueues.Tests;
 
 /// <summary>A recurring job that fails is counted and listed until a run completes.</summary>
@@ -52,33 +50,6 @@ public sealed class FailingJobTests : QueueCluster
         await ExpectFailingAsync();
     }
 
-    [Fact]
-    public async Task FailureThatAnOlderNodeHasRecorded_IsListedFromTheNextChangeOn()
-    {
-        await AddAsync("a", schedule: Hourly);
-        await RewriteAsOlderNodeAsync("a", "broken");
-        await Queues.RetryAsync(Name, "a");
-        await ExpectFailingAsync("a");
-    }
-
-    [Fact]
-    public async Task JobThatAnOlderNodeHasCompleted_IsNoLongerListedOrCounted()
-    {
-        foreach (string id in (string[])["mended", "still"])
-        {
-            await AddAsync(id, schedule: Schedule.Cron("0 0 1 1 *"));
-            await RewriteAsOlderNodeAsync(id, "broken");
-            await Queues.CancelAsync(Name, id);
-        }
-
-        await ExpectFailingAsync("mended", "still");
-        await RewriteAsOlderNodeAsync("mended", "");
-        Assert.Equal("still", (await Queues.ListFailingJobsAsync(Name).SingleAsync()).Id);
-        await StartAsync();
-        await Wait.UntilAsync(async () => (await InfoAsync()).Failing < 2);
-        await ExpectFailingAsync("still");
-    }
-
     private async Task ExpectFailingAsync(params string[] ids)
     {
         QueuedJob[] listed = await Queues.ListFailingJobsAsync(Name).ToArrayAsync();
@@ -86,20 +57,4 @@ public sealed class FailingJobTests : QueueCluster
         Assert.All(listed, static job => Assert.True(job.IsFailing));
         Assert.Equal(ids.Length, (await InfoAsync()).Failing);
     }
-
-    /// <summary>Changes a job's error, but not the index of failing jobs.</summary>
-    private Task<TransactionResult> RewriteAsOlderNodeAsync(string id, string error) =>
-        NodeQueues
-            .Of(Client)
-            .ReadAsync(
-                Name,
-                async queue =>
-                {
-                    StoredJob job = (await queue.ReadJobsAsync([id]))[0].Job! with { Error = error };
-                    return await queue.Store.CommitAsync(
-                        Transaction.Of(Operation.Put(queue.Keys.Job(id), job.Encode()))
-                    );
-                },
-                default
-            );
 }

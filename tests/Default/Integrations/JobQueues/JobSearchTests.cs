@@ -124,49 +124,15 @@ public sealed class JobSearchTests : QueueCluster
 
     [Theory]
     [InlineData(1)]
-    [InlineData(2)]
     [InlineData(3)]
-    public async Task ScheduledJobsOfAnOlderNode_AreListedWithoutWorkers(int count)
+    [InlineData(4)]
+    public async Task RecurringJobs_AreListedOnce_InPagesOfAnySize(int count)
     {
-        string[] ids = ["a", "b", "c", "d", "e", "f", "g"];
+        string[] ids = ["a", "aa", "b", "c"];
         foreach (string id in ids)
             await AddAsync(id, schedule: Yearly);
-        QueueKeys keys = new(Name);
-        await CommitAsync([
-            .. "bdeg".Select(id => Operation.Delete(keys.Recurring.Append($"{id}"))),
-            Operation.Put(keys.Recurring.Append("cc"), "cc"u8.ToArray()),
-        ]);
 
         Assert.Equal(ids, await RecurringAsync(count));
-    }
-
-    [Theory]
-    [InlineData("ready")]
-    [InlineData("1st of the month")]
-    public async Task WhatAnOlderNodeHasLeftBehind_IsRepairedWhenItLeaves(string id)
-    {
-        await Queues.PauseAsync(Name);
-        await AddAsync(id, schedule: Yearly);
-        await Queues.RetryAsync(Name, id);
-        QueueKeys keys = new(Name);
-        Operation[] damage =
-        [
-            Operation.Delete(keys.Recurring.Append(id)),
-            Operation.Put(keys.Recurring.Append("deleted"), "deleted"u8.ToArray()),
-        ];
-        await CommitAsync(damage);
-        Assert.Empty(await RecurringAsync(50));
-        await StartAsync();
-        await Wait.UntilAsync(async () => (await IndexedAsync()).SequenceEqual([id]));
-
-        await using (await StartOlderWorkerAsync())
-        {
-            await Cluster.AdvanceAsync(TimeSpan.FromMinutes(1));
-            await CommitAsync(damage);
-        }
-
-        await Wait.UntilAsync(async () => (await IndexedAsync()).SequenceEqual([id]));
-        Assert.Equal([id], await RecurringAsync(50));
     }
 
     private static IEnumerable<string> IdsOf(List<JobPage> pages) =>

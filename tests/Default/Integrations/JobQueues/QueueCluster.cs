@@ -3,7 +3,6 @@ using System.Threading.Channels;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Paxtor.Coordination;
 using Paxtor.Testing;
 
 namespace Paxtor.JobQueues.Tests;
@@ -95,21 +94,9 @@ public abstract class QueueCluster : IAsyncLifetime
         return host;
     }
 
-    /// <summary>Starts the node "older", which registers as a worker of 8f85121c does, but runs nothing.</summary>
-    protected async Task<PaxtorNode> StartOlderWorkerAsync(int valueBytes = 0)
-    {
-        PaxtorNode older = await Cluster.StartNodeAsync("older", static o => o.Patient());
-        await older.Locks.AcquireAsync("has a session");
-        await NodeQueues.Of(older).ReadAsync(Name, RegisterAsync, default);
-        return older;
-
-        ValueTask<TransactionResult> RegisterAsync(QueueStore queue)
-        {
-            LeaseId lease = queue.Node.Sessions.Valid!.Lease;
-            StoreKey key = queue.Keys.Workers.Append(QueueKeys.Number(lease.Value));
-            return queue.Store.CommitAsync(Transaction.Of(Operation.Put(key, new byte[valueBytes], lease)));
-        }
-    }
+    /// <summary>Returns the error with which a host refuses to start.</summary>
+    protected static async Task<string> RefusalAsync(IHost host) =>
+        (await Assert.ThrowsAsync<PaxtorConfigurationException>(() => host.StartAsync())).Message;
 
     /// <summary>Enqueues a job whose text is also its id.</summary>
     protected Task<EnqueueResult> AddAsync(string id, string? key = null, Schedule? schedule = null) =>

@@ -62,7 +62,6 @@ public abstract class OutboxTests : IAsyncDisposable
         await db.SaveChangesAsync();
         foreach (string? tenant in tenants)
             Assert.Equal(tenant, (await app.NextAsync()).Tenant);
-        Assert.False(app.Log.Has("older version"));
     }
 
     [Theory, Trait("Run", "Full")]

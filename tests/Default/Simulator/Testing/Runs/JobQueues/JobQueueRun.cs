@@ -51,7 +51,7 @@ internal sealed class JobQueueRun
         run.Cluster.DecorateStore = (node, store) =>
             new UnsteadyStore(run, store)
             {
-                Limits = store.Limits with { MaxOperations = operations, RewritesPerKey = RewritesOf(node, seed) },
+                Limits = store.Limits with { MaxOperations = operations, RewritesPerKey = RewritesOf(seed) },
             };
         if (seed % 5 == 0)
             DenyingStore.AddTo(run.Cluster, plan.SafetyPhase, run.Counts);
@@ -79,9 +79,8 @@ internal sealed class JobQueueRun
         }
     }
 
-    /// <summary>In every other run, keys are renamed as on PostgreSQL. In half of those, one node is older.</summary>
-    private static int? RewritesOf(SimulatedNode node, int seed) =>
-        seed % 2 == 0 || (seed % 4 == 3 && node.Name == "c2@sim") ? null : 1 + (seed / 2 % 3);
+    /// <summary>In every other run, keys are renamed as on PostgreSQL.</summary>
+    private static int? RewritesOf(int seed) => seed % 2 == 0 ? null : 1 + (seed / 2 % 3);
 
     private void Begin(SimulatedNode node)
     {

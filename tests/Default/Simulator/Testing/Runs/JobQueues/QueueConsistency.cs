@@ -96,8 +96,6 @@ internal sealed class QueueConsistency(RunState run, QueueAudit audit)
                 run.Fail($"The key {item.Key} has two generations.");
             if (item.Key.Length == nameBytes)
                 continue;
-            if (isCounter && item.Key < Keys.Counts.Append(QueueKeys.Number(64)))
-                run.Fail($"The counter {item.Key} was renamed, although 8f85121c may write it.");
             run.Counts.Add(isCounter ? "counters renamed" : "stamps renamed");
         }
     }
@@ -108,6 +106,7 @@ internal sealed class QueueConsistency(RunState run, QueueAudit audit)
             .Where(static item => item.Key.Span.StartsWith(QueueKeys.AllIndexes.Span) && item.Lease.IsNone)
             .ToDictionary(static item => item.Key);
         unexplained.Remove(Keys.History);
+        unexplained.Remove(Keys.Migrated);
         StoredJob[] jobs = JobsOf(stored);
         QueueCounts difference = default;
         foreach (StoredJob job in jobs)
