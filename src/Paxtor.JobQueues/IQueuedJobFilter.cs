@@ -2,7 +2,8 @@ namespace Paxtor.JobQueues;
 
 /// <summary>Runs around each attempt at a queued job, in its service scope and before its handler is built.</summary>
 /// <remarks>
-/// <para>Register filters with any lifetime; the first one registered is the outermost. They apply to all queues.
+/// <para>Register filters under this interface, without a key and with any lifetime; the first one registered is the
+/// outermost. They apply to all queues. A host with workers does not start if no queue would run a registered filter.
 /// <see cref="PaxtorRequestContext"/> already has the values of the enqueue.</para>
 /// <para>All filters are built before the first one runs. So take a service that needs the tenant, such as a
 /// <c>DbContext</c>, from <see cref="QueuedJobContext.Services"/> rather than in the constructor.</para>

@@ -12,7 +12,7 @@ public static class JobQueueExtensions
     /// <typeparam name="THandler">
     /// The handler, which becomes a scoped service unless it is registered. It is also registered as
     /// <see cref="IJobHandler{TJob}"/>, which can then be decorated. If you register that interface yourself, pass the
-    /// interface here.
+    /// interface here. The host does not start if the queue would skip a decorator.
     /// </typeparam>
     /// <inheritdoc cref="AddJobQueue{TJob}"/>
     public static IServiceCollection AddJobQueue<

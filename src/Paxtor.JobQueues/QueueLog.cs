@@ -119,28 +119,6 @@ internal static partial class QueueLog
     public static partial void ManyWorkers(ILogger log, int queues, int workers);
 
     [LoggerMessage(
-        EventId = 715,
-        Level = LogLevel.Warning,
-        Message = "The queue {Queue} calls {Handler} directly, and skips what is registered as IJobHandler<{JobType}>, "
-            + "such as a decorator. To run that instead, pass the interface to AddJobQueue as the handler."
-    )]
-    public static partial void DecoratorSkipped(
-        ILogger log,
-        Exception? error,
-        string queue,
-        string handler,
-        string jobType
-    );
-
-    [LoggerMessage(
-        EventId = 716,
-        Level = LogLevel.Warning,
-        Message = "No queue runs the job filter {Filter}. Unless another filter calls it, register it as "
-            + "IQueuedJobFilter, without a key."
-    )]
-    public static partial void FilterUnused(ILogger log, string filter);
-
-    [LoggerMessage(
         EventId = 717,
         Level = LogLevel.Information,
         Message = "Applied the declaration of the recurring job {Job} of the queue {Queue}: {Schedule}."
@@ -153,6 +131,14 @@ internal static partial class QueueLog
         Message = "Deleted the recurring job {Job} of the queue {Queue}, which no running instance declares."
     )]
     public static partial void DeclarationRemoved(ILogger log, string job, string queue);
+
+    [LoggerMessage(
+        EventId = 720,
+        Level = LogLevel.Debug,
+        Message = "The service {Service} cannot be built without a job, so the start has checked only part of its "
+            + "filters or decorators."
+    )]
+    public static partial void NotBuiltAtStart(ILogger log, Exception error, string service);
 
     [LoggerMessage(
         EventId = 721,

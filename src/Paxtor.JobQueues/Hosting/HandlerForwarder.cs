@@ -1,9 +1,13 @@
 using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Paxtor.JobQueues;
 
 /// <summary>What <c>AddJobQueue</c> registers as <see cref="IJobHandler{TJob}"/>, for decorators to wrap.</summary>
-/// <remarks>A factory that returned the handler itself would make each scope dispose it, even a singleton.</remarks>
+/// <remarks>
+/// A factory that returned the handler itself would make each scope dispose it, even a singleton. The handler is built
+/// only for a job, since it may need that job's tenant, and the host builds the forwarder when it starts.
+/// </remarks>
 internal abstract class HandlerForwarder
 {
     /// <summary>A scoped service that tells for which handler the scope has built a forwarder.</summary>
@@ -19,14 +23,18 @@ internal abstract class HandlerForwarder
 internal sealed class HandlerForwarder<TJob, THandler> : HandlerForwarder, IJobHandler<TJob>
     where THandler : class, IJobHandler<TJob>
 {
-    private readonly THandler handler;
+    private readonly IServiceProvider scope;
+    private THandler? handler;
 
-    public HandlerForwarder(THandler handler, Trace trace)
+    public HandlerForwarder(IServiceProvider scope, Trace trace)
     {
-        this.handler = handler;
+        this.scope = scope;
         trace.Handler = typeof(THandler);
     }
 
-    public Task RunAsync(TJob job, JobAttempt attempt, CancellationToken cancellationToken) =>
-        handler.RunAsync(job, attempt, cancellationToken);
+    public Task RunAsync(TJob job, JobAttempt attempt, CancellationToken cancellationToken)
+    {
+        handler ??= scope.GetRequiredService<THandler>();
+        return handler.RunAsync(job, attempt, cancellationToken);
+    }
 }

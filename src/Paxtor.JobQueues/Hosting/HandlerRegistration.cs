@@ -6,8 +6,10 @@ namespace Paxtor.JobQueues;
 
 /// <summary>A queue's handler in the application's services.</summary>
 /// <param name="Type">The type that the application has named.</param>
-/// <param name="UsesInterface">Whether that is <see cref="IJobHandler{TJob}"/>, or takes it in a constructor.</param>
-internal sealed record HandlerRegistration(Type Type, bool UsesInterface)
+/// <param name="Contract">The queue's <see cref="IJobHandler{TJob}"/>.</param>
+/// <param name="UsesInterface">Whether the type is that interface, or takes it in a constructor.</param>
+/// <param name="Forwarder">The <see cref="HandlerForwarder"/>, if this queue has registered one.</param>
+internal sealed record HandlerRegistration(Type Type, Type Contract, bool UsesInterface, ServiceDescriptor? Forwarder)
 {
     private const DynamicallyAccessedMemberTypes Constructors = DynamicallyAccessedMemberTypes.PublicConstructors;
 
@@ -23,27 +25,18 @@ internal sealed record HandlerRegistration(Type Type, bool UsesInterface)
             .Select(static parameter => parameter.ParameterType)
             .Append(typeof(THandler))
             .Any(type => type == contract || type.GenericTypeArguments.Contains(contract));
-        bool isRegistered = services.Any(service =>
-            !service.IsKeyedService && (service.ServiceType == contract || service.ServiceType == typeof(IJobHandler<>))
-        );
+        bool isRegistered = services.Find(contract, key: null).Length > 0;
 
         if (!typeof(THandler).IsAbstract)
             services.TryAddScoped<THandler>();
         services.TryAddScoped<HandlerForwarder.Trace>();
+        ServiceDescriptor? forwarder = null;
         if (!usesInterface && !isRegistered)
-            services.AddScoped<IJobHandler<TJob>, HandlerForwarder<TJob, THandler>>();
-        return new HandlerRegistration(typeof(THandler), usesInterface);
-    }
+        {
+            forwarder = ServiceDescriptor.Scoped<IJobHandler<TJob>, HandlerForwarder<TJob, THandler>>();
+            services.Add(forwarder);
+        }
 
-    /// <exception cref="PaxtorConfigurationException">The handler is an interface that nothing implements.</exception>
-    public HandlerResolver<TJob> CreateResolver<TJob>(IServiceProvider services, JobQueue queue)
-    {
-        if (Type.IsAbstract && services.GetService<IServiceProviderIsService>()?.IsService(Type) == false)
-            throw new PaxtorConfigurationException(
-                $"The queue '{queue.Name}' has an interface or abstract class as its handler, but no service is "
-                    + "registered under that type. Register one, or pass the handler's class to AddJobQueue."
-            );
-        IEnumerable<Type?> all = services.GetServices<QueueRegistration>().Select(static other => other.Handler?.Type);
-        return new HandlerResolver<TJob>(queue, this, [.. all.OfType<Type>()]);
+        return new HandlerRegistration(typeof(THandler), contract, usesInterface, forwarder);
     }
 }

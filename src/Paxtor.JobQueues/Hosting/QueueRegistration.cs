@@ -54,7 +54,7 @@ internal sealed class QueueRegistration(string name, Type jobType, string cluste
             queue.NodeOf(s).Node.GetJobQueues()
         );
         services.AddSingleton<IHostedService>(s => new QueueHost(queue.NodeOf(s), queue.Resolve(s), onDisposed =>
-            queue.CreateBinder<TJob>(s, onDisposed)
+            queue.CreateBinder<TJob>(services, s, onDisposed)
         ));
         services.AddSingleton<IHostedService>(queue.CreateDeclarationHost);
         if (earlier.Length == 0)
@@ -82,7 +82,7 @@ internal sealed class QueueRegistration(string name, Type jobType, string cluste
     public int CountWorkers(IServiceProvider services) =>
         Handler is not null && NodeOf(services).TakesWork ? Resolve(services).Options.Workers : 0;
 
-    private JobBinder? CreateBinder<TJob>(IServiceProvider services, Action onDisposed)
+    private JobBinder? CreateBinder<TJob>(IServiceCollection registered, IServiceProvider services, Action onDisposed)
     {
         if (CountWorkers(services) == 0)
             return null;
@@ -90,7 +90,7 @@ internal sealed class QueueRegistration(string name, Type jobType, string cluste
         ArgumentReader<TJob> reader = new(queue.Queues.Node, name, queue.Queues.Log);
         ScopedHandler<TJob> handler = new(
             services.GetRequiredService<IServiceScopeFactory>(),
-            Handler!.CreateResolver<TJob>(services, queue),
+            new HandlerResolver(this, registered, services),
             queue.Options.UseDedicatedThreads,
             onDisposed
         );

@@ -4,13 +4,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Paxtor.JobQueues;
 
-/// <summary>Warns of likely mistakes in a host's queues, when it starts.</summary>
+/// <summary>Checks a host's queues when it starts, before any of their jobs runs.</summary>
 internal sealed class QueueStartCheck(IServiceCollection registered, IServiceProvider services) : IHostedService
 {
     /// <summary>With more, two instances exceed the 100 connections that PostgreSQL allows by default.</summary>
     private const int SafeWorkers = 50;
 
-    public Task StartAsync(CancellationToken cancellationToken)
+    public async Task StartAsync(CancellationToken cancellationToken)
     {
         QueueRegistration[] running =
         [
@@ -20,8 +20,7 @@ internal sealed class QueueStartCheck(IServiceCollection registered, IServicePro
         foreach (IGrouping<string, QueueRegistration> cluster in running.GroupBy(static queue => queue.Cluster))
             CheckWorkers([.. cluster]);
         if (running.Length > 0)
-            CheckFilters(running[0].Resolve(services).Queues.Log);
-        return Task.CompletedTask;
+            await CheckServicesAsync(running).ConfigureAwait(false);
     }
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -35,23 +34,31 @@ internal sealed class QueueStartCheck(IServiceCollection registered, IServicePro
             QueueLog.ManyWorkers(node.Log, queues.Length, workers);
     }
 
-    private void CheckFilters(ILogger log)
+    /// <exception cref="PaxtorConfigurationException">A filter or decorator would be skipped.</exception>
+    private async Task CheckServicesAsync(QueueRegistration[] running)
     {
-        ServiceDescriptor[] filters =
-        [
-            .. registered.Where(static service => service.ServiceType.IsAssignableTo(typeof(IQueuedJobFilter))),
-        ];
-        ServiceDescriptor[] used = Array.FindAll(filters, static service =>
-            service.ServiceType == typeof(IQueuedJobFilter) && !service.IsKeyedService
-        );
-        foreach (ServiceDescriptor other in filters.Except(used))
+        ILogger log = running[0].Resolve(services).Queues.Log;
+        foreach (QueueRegistration queue in running)
         {
-            // A factory or a decorator may lead to it.
-            bool mayBeUsed = Array.Exists(used, service =>
-                service.ImplementationType is null || service.ImplementationType == other.ServiceType
-            );
-            if (!mayBeUsed)
-                QueueLog.FilterUnused(log, other.ServiceType.Name);
+            HandlerResolver resolver = new(queue, registered, services);
+            await InScopeAsync(scope => resolver.Check(scope, log)).ConfigureAwait(false);
         }
+
+        await InScopeAsync(scope =>
+            {
+                UnusedServiceCheck unused = new(registered, scope, log);
+                unused.CheckFilters();
+                unused.CheckDecorators([
+                    .. services.GetServices<QueueRegistration>().Where(static q => q.Handler is not null),
+                ]);
+            })
+            .ConfigureAwait(false);
+    }
+
+    private async Task InScopeAsync(Action<IServiceProvider> check)
+    {
+        AsyncServiceScope scope = services.CreateAsyncScope();
+        await using (scope.ConfigureAwait(false))
+            check(scope.ServiceProvider);
     }
 }

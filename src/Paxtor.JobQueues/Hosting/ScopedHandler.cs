@@ -9,7 +9,7 @@ namespace Paxtor.JobQueues;
 /// <param name="onDisposed">Called if the services have been disposed.</param>
 internal sealed class ScopedHandler<TJob>(
     IServiceScopeFactory scopes,
-    HandlerResolver<TJob> resolver,
+    HandlerResolver resolver,
     bool usesDedicatedThreads,
     Action onDisposed
 )
@@ -57,7 +57,8 @@ internal sealed class ScopedHandler<TJob>(
             // A filter may have taken long, and the handler must not start beside its successor.
             if (attempt.IsCutShort)
                 return Task.CompletedTask;
-            return resolver.Resolve(services).RunAsync(job, attempt.Info, attempt.Token);
+            IJobHandler<TJob> handler = (IJobHandler<TJob>)resolver.Resolve(services);
+            return handler.RunAsync(job, attempt.Info, attempt.Token);
         }
     }
 }

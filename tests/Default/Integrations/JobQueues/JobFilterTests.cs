@@ -10,8 +10,6 @@ namespace Paxtor.JobQueues.Tests;
 /// <summary>What runs around a handler: filters, decorators and the log's scope.</summary>
 public sealed class JobFilterTests : QueueCluster
 {
-    private const string Skipped = "skips what is registered as IJobHandler<Work>";
-
     private readonly ConcurrentQueue<string> steps = [];
     private readonly Channel<QueuedJobOutcome?> outcomes = Channel.CreateUnbounded<QueuedJobOutcome?>();
 
@@ -105,13 +103,6 @@ public sealed class JobFilterTests : QueueCluster
     }
 
     [Fact]
-    public async Task Filter_RegisteredOnlyAsItsClass_IsReported()
-    {
-        await StartAsync(add: static services => services.AddSingleton(new Filter(static c => c.InvokeAsync())));
-        await Log.UntilAsync("No queue runs the job filter Filter.");
-    }
-
-    [Fact]
     public async Task Decorator_OfTheQueuesRegistration_Runs_AndASingletonHandlerIsNotDisposed()
     {
         await StartAsync(add: services => Decorate(services.AddSingleton<Handler>()));
@@ -123,40 +114,6 @@ public sealed class JobFilterTests : QueueCluster
         Assert.Equal(["decorator"], steps);
         Assert.False(run.IsDisposed);
         Assert.False(Log.Has(Name), Log.ToString());
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task ApplicationsOwnRegistration_IsReportedIfItIsDecorated(bool isDecorated)
-    {
-        await StartAsync(add: services =>
-        {
-            services.AddScoped<IJobHandler<Work>, Handler>();
-            if (isDecorated)
-                Decorate(services);
-        });
-        await AddAsync("a");
-        (await NextAsync()).Throw("The end of the log.");
-        await Log.UntilAsync("The end of the log.");
-
-        Assert.Empty(steps);
-        Assert.Equal(isDecorated, Log.Has(Skipped));
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task ReplacedRegistration_DoesNotReplaceTheHandler_AndIsReported(bool canBeBuilt)
-    {
-        ServiceDescriptor other = ServiceDescriptor.Scoped<IJobHandler<Work>>(_ =>
-            canBeBuilt ? new Decorator(null!, steps) : throw new InvalidOperationException("There is no request.")
-        );
-        await StartAsync(add: services => services.Replace(other));
-        await AddAsync("a");
-
-        await NextAsync("a");
-        await Log.UntilAsync(Skipped);
     }
 
     [Fact]
@@ -171,7 +128,6 @@ public sealed class JobFilterTests : QueueCluster
 
         await Wait.UntilAsync(() => !steps.IsEmpty);
         Assert.Equal(["1 part"], steps);
-        Assert.False(Log.Has("skips what is registered"));
     }
 
     [Fact]
