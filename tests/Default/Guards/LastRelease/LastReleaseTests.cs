@@ -66,7 +66,7 @@ public sealed class LastReleaseTests
     public async Task BrokenFSharp_IsReportedWithItsSubject()
     {
         Page page = new(
-            "docs/page.md",
+            "guides/page.md",
             "# Title\n\n```fsharp\nlet options = Paxtor.PaxtorOptions()\noptions.Gone()\n```"
         );
 
