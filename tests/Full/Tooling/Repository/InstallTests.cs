@@ -25,7 +25,21 @@ public sealed class InstallTests(PackedPackages packages)
             </Project>
             """
         );
-        Write("shop/Program.cs", Tree.Read("samples/QuickStart/Program.cs"));
+        Write(
+            "shop/Program.cs",
+            $$"""
+            {{Tree.Read("samples/QuickStart/Program.cs")}}
+            PoolOptions workers = new() { Hosts = [new PoolHost("localhost")], MasterTakesJobs = false };
+            await using WorkerPool pool = await WorkerPool.StartAsync(workers);
+            bool isWorker = await pool.RunAsync(() => Work.ProcessId()) != Work.ProcessId();
+            Console.WriteLine($"A worker ran the job: {isWorker}");
+
+            public static class Work
+            {
+                public static int ProcessId() => Environment.ProcessId;
+            }
+            """
+        );
         Write(
             "shop/Cart.cs",
             """
@@ -43,9 +57,13 @@ public sealed class InstallTests(PackedPackages packages)
             }
             """
         );
-        string output = await packages.RunAsync("shop", "dotnet", "run");
+        // The worker keeps its cache and its output there.
+        using TempFolder home = new();
+        string[] run = ["run", "-e", $"HOME={home.Path}", "-e", $"XDG_CACHE_HOME={home["cache"]}"];
+        string output = await packages.RunAsync("shop", "dotnet", run);
         User.SeesNoWarning(output);
         Assert.Contains("Only this program owns \"nightly-report\"", output, StringComparison.Ordinal);
+        Assert.Contains("A worker ran the job: True", output, StringComparison.Ordinal);
         // The copy for linux-x64 is compiled ahead of time.
         Assert.Equal(
             ["Paxtor.Worker.dll", "runtimes/linux-x64/lib/net11.0/Paxtor.Worker.dll"],
@@ -115,7 +133,7 @@ public sealed class InstallTests(PackedPackages packages)
                 Tree.Root,
                 "dotnet",
                 "msbuild",
-                "src/Paxtor.Raft",
+                "src/Paxtor",
                 "-t:FindPrecompiler",
                 "-getProperty:Crossgen",
                 "-p:NuGetPackageRoot=/cache"
@@ -132,7 +150,7 @@ public sealed class InstallTests(PackedPackages packages)
             Tree.Root,
             "dotnet",
             "msbuild",
-            "src/Paxtor.Transport",
+            "src/Paxtor",
             "-t:GetCopyToPublishDirectoryItems;PrecompileLibrary",
             $"-p:Configuration={configuration};_IsPacking=true;Version={packages.Version}",
             "-getItem:PrecompileReference"
