@@ -26,11 +26,7 @@ public interface IJobQueues
 
     /// <summary>Lists the recurring jobs that are <see cref="QueuedJob.IsFailing">failing</see>.</summary>
     /// <remarks>They are read in pages, so a job that changes meanwhile may be missed.</remarks>
-    IAsyncEnumerable<QueuedJob> ListFailingJobsAsync(string queue, CancellationToken cancellationToken = default) =>
-        Enum.GetValues<QueuedJobState>()
-            .ToAsyncEnumerable()
-            .SelectMany(state => ListJobsAsync(queue, state, cancellationToken))
-            .Where(static job => job.IsFailing);
+    IAsyncEnumerable<QueuedJob> ListFailingJobsAsync(string queue, CancellationToken cancellationToken = default);
 
     /// <summary>Returns a job, or null. One whose id was generated is removed when it completes.</summary>
     Task<QueuedJob?> GetJobAsync(string queue, string id, CancellationToken cancellationToken = default);

@@ -15,11 +15,6 @@ public sealed class RaftConfiguration : IEquatable<RaftConfiguration>
     private readonly ulong[] voters;
     private readonly ulong[] learners;
 
-    /// <summary>Creates a configuration without data.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public RaftConfiguration(IEnumerable<ulong> voters, IEnumerable<ulong>? learners)
-        : this(voters, learners, default) { }
-
     /// <summary>Creates a configuration from voters, and optionally learners and data.</summary>
     /// <exception cref="ArgumentException">
     /// There is no voter, there are too many members, or an id is 0 or repeated.

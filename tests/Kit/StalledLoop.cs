@@ -20,7 +20,7 @@ public sealed class StalledLoop : IDisposable
         return new StalledLoop(loop);
     }
 
-    public void Dispose() => ThreadPool.UnsafeQueueUserWorkItem(loop, preferLocal: false);
+    public void Dispose() => ThreadPool.UnsafeQueueUserWorkItem(static l => l.Execute(), loop, preferLocal: false);
 
     private sealed class EmptyItem : LoopItem
     {

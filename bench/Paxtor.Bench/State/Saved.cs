@@ -21,7 +21,7 @@ internal sealed class Saved(DurableState<SavedCount> state, ProcessContext conte
         context.Exit();
     }
 
-    public async ValueTask OnReminderAsync(Reminder reminder)
+    public async ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken)
     {
         await state.SaveAsync(Next, reminder);
         Handled.Add();

@@ -9,7 +9,7 @@ namespace Paxtor.Foundation.Loop;
 /// separate thread fires its timers, and runs it during thread pool starvation.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SerialLoop : EventLoop, IThreadPoolWorkItem, IDisposable
+public sealed class SerialLoop : EventLoop, IDisposable
 {
     /// <summary>
     /// The maximum number of turns before the loop returns its thread to the pool, so that other work can run.
@@ -156,8 +156,7 @@ public sealed class SerialLoop : EventLoop, IThreadPoolWorkItem, IDisposable
     /// <summary>
     /// Runs the loop until its queue is empty. After 64 turns, it yields the thread and reschedules itself.
     /// </summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public void Execute()
+    internal void Execute()
     {
         for (int turn = 0; turn < TurnsPerRun; turn++)
         {

@@ -1,5 +1,4 @@
 using System.Linq.Expressions;
-using Paxtor.Foundation;
 
 namespace Paxtor;
 
@@ -62,8 +61,7 @@ public partial interface IPool
     /// <exception cref="PoolException">
     /// The node is not a member, is the master, or is the last member that could run its jobs.
     /// </exception>
-    Task DrainAsync(string node, CancellationToken cancellationToken = default) =>
-        throw DefaultMember.NotSupported(this, nameof(DrainAsync));
+    Task DrainAsync(string node, CancellationToken cancellationToken = default);
 
     /// <summary>
     /// Stops the pool. Running jobs are cancelled and workers exit, while attached nodes leave the pool and keep
@@ -280,7 +278,7 @@ public partial interface IPool
         Expression<Func<TIn, ValueTask<TOut>>> job,
         MapOptions? options = null,
         CancellationToken cancellationToken = default
-    ) => throw DefaultMember.NotSupported(this, "MapAsync for jobs that return a ValueTask");
+    );
 
     /// <summary>
     /// The pool's members and their loads, as known to this member: first the master, then the others in the order in

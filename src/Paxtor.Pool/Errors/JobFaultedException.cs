@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Paxtor;
 
 /// <summary>Thrown when a job threw an exception, or its result cannot be sent.</summary>
@@ -14,11 +12,6 @@ namespace Paxtor;
 public sealed class JobFaultedException(FaultInfo fault, Pid pid, string job, Exception? inner = null)
     : PoolException($"The job {job} threw {fault.Type}: {fault.Message}", inner)
 {
-    /// <summary>Creates the exception without an inner exception.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public JobFaultedException(FaultInfo fault, Pid pid, string job)
-        : this(fault, pid, job, inner: null) { }
-
     /// <summary>The type, message and remote stack trace of the job's exception.</summary>
     public FaultInfo Fault { get; } = fault;
 

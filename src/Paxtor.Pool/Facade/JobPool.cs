@@ -14,7 +14,7 @@ namespace Paxtor;
 /// <summary>
 /// Implements <see cref="IPool"/> for one member. To start a pool, use <see cref="WorkerPool.StartAsync"/>.
 /// </summary>
-public class JobPool : Pooling.Jobs.JobPool, IPool
+public class JobPool : IPool
 {
     private static readonly TimeSpan LongTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan AskAgain = TimeSpan.FromSeconds(1);
@@ -116,22 +116,22 @@ public class JobPool : Pooling.Jobs.JobPool, IPool
             : new ValueTask<string>(load.Choose());
 
     /// <inheritdoc/>
-    public async Task<AttachResult> AttachAsync(string other, CancellationToken cancellationToken = default)
+    public async Task<AttachResult> AttachAsync(string node, CancellationToken cancellationToken = default)
     {
-        ArgumentException.ThrowIfNullOrWhiteSpace(other);
-        return await RequestAttachAsync(other, cancellationToken).ConfigureAwait(false);
+        ArgumentException.ThrowIfNullOrWhiteSpace(node);
+        return await RequestAttachAsync(node, cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
-    public async Task DrainAsync(string other, CancellationToken cancellationToken = default)
+    public async Task DrainAsync(string node, CancellationToken cancellationToken = default)
     {
-        ArgumentException.ThrowIfNullOrWhiteSpace(other);
+        ArgumentException.ThrowIfNullOrWhiteSpace(node);
         cancellationToken.ThrowIfCancellationRequested();
-        PoolMemberInfo? member = node.Find(other);
-        await RequestDrainAsync(other, member, cancellationToken).ConfigureAwait(false);
+        PoolMemberInfo? member = Member.Find(node);
+        await RequestDrainAsync(node, member, cancellationToken).ConfigureAwait(false);
         // A job must not wait for the end of its own member, which waits for the end of the job.
-        if (member is not null && other != Node)
-            await node.WhenLeftAsync(member, cancellationToken).ConfigureAwait(false);
+        if (member is not null && node != Node)
+            await Member.WhenLeftAsync(member, cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
@@ -139,28 +139,28 @@ public class JobPool : Pooling.Jobs.JobPool, IPool
         await RequestStopAsync(cancellationToken).ConfigureAwait(false);
 
     /// <inheritdoc/>
-    public new ValueTask<Pid> SpawnAsync(
+    public ValueTask<Pid> SpawnAsync(
         Expression<Action> job,
         JobOptions? options = null,
         CancellationToken cancellationToken = default
     ) => Spawn(job, options, cancellationToken);
 
     /// <inheritdoc/>
-    public new ValueTask<Pid> SpawnAsync(
+    public ValueTask<Pid> SpawnAsync(
         Expression<Func<Task>> job,
         JobOptions? options = null,
         CancellationToken cancellationToken = default
     ) => Spawn(job, options, cancellationToken);
 
     /// <inheritdoc/>
-    public new ValueTask<Pid> SpawnAsync(
+    public ValueTask<Pid> SpawnAsync(
         Expression<Func<ValueTask>> job,
         JobOptions? options = null,
         CancellationToken cancellationToken = default
     ) => Spawn(job, options, cancellationToken);
 
     /// <inheritdoc/>
-    public new ValueTask<Pid> SpawnLinkAsync(
+    public ValueTask<Pid> SpawnLinkAsync(
         ProcessContext caller,
         Expression<Action> job,
         JobOptions? options = null,
@@ -168,7 +168,7 @@ public class JobPool : Pooling.Jobs.JobPool, IPool
     ) => SpawnLink(caller, job, options, cancellationToken);
 
     /// <inheritdoc/>
-    public new ValueTask<Pid> SpawnLinkAsync(
+    public ValueTask<Pid> SpawnLinkAsync(
         ProcessContext caller,
         Expression<Func<Task>> job,
         JobOptions? options = null,
@@ -176,7 +176,7 @@ public class JobPool : Pooling.Jobs.JobPool, IPool
     ) => SpawnLink(caller, job, options, cancellationToken);
 
     /// <inheritdoc/>
-    public new ValueTask<Pid> SpawnLinkAsync(
+    public ValueTask<Pid> SpawnLinkAsync(
         ProcessContext caller,
         Expression<Func<ValueTask>> job,
         JobOptions? options = null,
@@ -184,49 +184,49 @@ public class JobPool : Pooling.Jobs.JobPool, IPool
     ) => SpawnLink(caller, job, options, cancellationToken);
 
     /// <inheritdoc/>
-    public new Task RunAsync(
+    public Task RunAsync(
         Expression<Action> job,
         JobOptions? options = null,
         CancellationToken cancellationToken = default
     ) => Run(job, options, cancellationToken);
 
     /// <inheritdoc/>
-    public new Task RunAsync(
+    public Task RunAsync(
         Expression<Func<Task>> job,
         JobOptions? options = null,
         CancellationToken cancellationToken = default
     ) => Run(job, options, cancellationToken);
 
     /// <inheritdoc/>
-    public new Task RunAsync(
+    public Task RunAsync(
         Expression<Func<ValueTask>> job,
         JobOptions? options = null,
         CancellationToken cancellationToken = default
     ) => Run(job, options, cancellationToken);
 
     /// <inheritdoc/>
-    public new Task<T> RunAsync<T>(
+    public Task<T> RunAsync<T>(
         Expression<Func<T>> job,
         JobOptions? options = null,
         CancellationToken cancellationToken = default
     ) => Run<T>(job, options, cancellationToken);
 
     /// <inheritdoc/>
-    public new Task<T> RunAsync<T>(
+    public Task<T> RunAsync<T>(
         Expression<Func<Task<T>>> job,
         JobOptions? options = null,
         CancellationToken cancellationToken = default
     ) => Run<T>(job, options, cancellationToken);
 
     /// <inheritdoc/>
-    public new Task<T> RunAsync<T>(
+    public Task<T> RunAsync<T>(
         Expression<Func<ValueTask<T>>> job,
         JobOptions? options = null,
         CancellationToken cancellationToken = default
     ) => Run<T>(job, options, cancellationToken);
 
     /// <inheritdoc/>
-    public new IAsyncEnumerable<JobResult<TIn, TOut>> MapAsync<TIn, TOut>(
+    public IAsyncEnumerable<JobResult<TIn, TOut>> MapAsync<TIn, TOut>(
         IEnumerable<TIn> inputs,
         Expression<Func<TIn, TOut>> job,
         MapOptions? options = null,
@@ -234,7 +234,7 @@ public class JobPool : Pooling.Jobs.JobPool, IPool
     ) => Jobs.MapAsync<TIn, TOut>(inputs, job, options, cancellationToken);
 
     /// <inheritdoc/>
-    public new IAsyncEnumerable<JobResult<TIn, TOut>> MapAsync<TIn, TOut>(
+    public IAsyncEnumerable<JobResult<TIn, TOut>> MapAsync<TIn, TOut>(
         IEnumerable<TIn> inputs,
         Expression<Func<TIn, Task<TOut>>> job,
         MapOptions? options = null,

@@ -81,13 +81,18 @@ internal sealed class MasterFileWriterProcess(
         return length;
     }
 
-    public ValueTask OnDownAsync(MonitorRef monitor, ProcessRef process, ExitReason reason)
+    public ValueTask OnDownAsync(
+        MonitorRef monitor,
+        ProcessRef process,
+        ExitReason reason,
+        CancellationToken cancellationToken
+    )
     {
         context.Exit(ExitReason.ShutdownWith("its job has finished"));
         return default;
     }
 
-    public async ValueTask OnStopAsync(ExitReason reason)
+    public async ValueTask OnStopAsync(ExitReason reason, CancellationToken cancellationToken)
     {
         if (file is null || complete)
             return;

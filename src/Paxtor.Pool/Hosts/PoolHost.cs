@@ -1,5 +1,3 @@
-using System.ComponentModel;
-using System.Runtime.InteropServices;
 using Paxtor.Pool.Hosts;
 
 namespace Paxtor;
@@ -13,20 +11,6 @@ namespace Paxtor;
 /// </param>
 public sealed record PoolHost(string Name, int? Slots = null)
 {
-    /// <summary>Creates a host with several workers: <c>new PoolHost("render1", Workers: 2)</c>.</summary>
-    /// <remarks>
-    /// The unused parameter keeps <c>new PoolHost("render1", 2)</c> from binding to this overload. The count is a
-    /// <c>long</c> so that F# can tell it from the property in <c>PoolHost("render1", Workers = 2)</c>.
-    /// </remarks>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public PoolHost(string Name, [Optional] ValueTuple unused, long Workers)
-        : this(Name) => this.Workers = checked((int)Workers);
-
-    /// <summary>Creates a host with an empty name, for configuration binding and JSON deserialization.</summary>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public PoolHost()
-        : this(string.Empty) { }
-
     /// <summary>
     /// The number of worker processes, from 1 to 1,000 and at most <see cref="Slots"/> if that is set. The default is
     /// 1.

@@ -5,19 +5,6 @@ namespace Paxtor.Testing.Cluster;
 /// <summary>The locks of a simulated node. They reject callers whose awaits would leave the simulation.</summary>
 internal sealed class SimulatedLocks(LockService service) : NodeLocks(service)
 {
-    // Released programs expect these two to report misuse through their tasks.
-    public override async Task<LockHandle> AcquireAsync(
-        LockKey key,
-        TimeSpan? timeout = null,
-        CancellationToken cancellationToken = default
-    ) => await base.AcquireAsync(key, timeout, cancellationToken).ConfigureAwait(true);
-
-    public override async Task<LockHandle?> TryAcquireAsync(
-        LockKey key,
-        TimeSpan timeout = default,
-        CancellationToken cancellationToken = default
-    ) => await base.TryAcquireAsync(key, timeout, cancellationToken).ConfigureAwait(true);
-
     protected override LockOwnerState? BeginRequest()
     {
         AssertContext();

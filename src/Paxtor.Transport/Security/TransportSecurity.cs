@@ -113,15 +113,6 @@ public abstract class TransportSecurity : IDisposable
         return new CertificateSecurity(certificate, authorities, revoked);
     }
 
-    /// <summary>Uses mutual TLS with your own certificates and no revocation list.</summary>
-    /// <param name="certificate">This node's certificate with its private key.</param>
-    /// <param name="authorities">The trusted CAs.</param>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static TransportSecurity FromCertificates(
-        X509Certificate2 certificate,
-        X509Certificate2Collection authorities
-    ) => FromCertificates(certificate, authorities, revoked: null);
-
     /// <summary>Validates an endpoint without opening it. Without TLS, it must be a loopback address.</summary>
     /// <param name="endpoint">The endpoint to listen on or to dial, <c>host:port</c>.</param>
     /// <exception cref="TransportException">The endpoint is malformed or not allowed.</exception>

@@ -1,6 +1,4 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
-using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Paxtor;
@@ -131,40 +129,6 @@ public static class ClusterSingletonServiceCollectionExtensions
     )
         where TService : BackgroundService =>
         Add(services, Options.Options.DefaultName, typeof(TService).FullName!, typeof(TService), configure);
-
-    /// <summary>Adds a singleton to the default cluster.</summary>
-    /// <typeparam name="TService">The background service.</typeparam>
-    /// <param name="services">The service collection.</param>
-    /// <param name="key">The singleton's key, unique in the cluster.</param>
-    /// <param name="configure">Configures the options; null for the defaults.</param>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static IServiceCollection AddClusterSingleton<[DynamicallyAccessedMembers(Instances.Constructors)] TService>(
-        this IServiceCollection services,
-        LockKey key,
-        Action<ClusterSingletonOptions>? configure
-    )
-        where TService : BackgroundService =>
-        Add(services, Options.Options.DefaultName, key, typeof(TService), configure);
-
-    /// <summary>Adds a singleton to one of several clusters.</summary>
-    /// <typeparam name="TService">The background service.</typeparam>
-    /// <param name="services">The service collection.</param>
-    /// <param name="name">The name passed to <c>AddPaxtor</c>.</param>
-    /// <param name="key">The singleton's key, unique in the cluster.</param>
-    /// <param name="configure">Configures the options; null for the defaults.</param>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    [OverloadResolutionPriority(-1)]
-    public static IServiceCollection AddClusterSingleton<[DynamicallyAccessedMembers(Instances.Constructors)] TService>(
-        this IServiceCollection services,
-        string name,
-        LockKey key,
-        Action<ClusterSingletonOptions>? configure = null
-    )
-        where TService : BackgroundService
-    {
-        ArgumentNullException.ThrowIfNull(name);
-        return Add(services, name, key, typeof(TService), configure);
-    }
 
     private static IServiceCollection Add(
         IServiceCollection services,

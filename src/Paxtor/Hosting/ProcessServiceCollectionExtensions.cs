@@ -1,6 +1,4 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
-using System.Runtime.CompilerServices;
 using Paxtor;
 using Paxtor.Hosting;
 using Paxtor.Trimming;
@@ -42,27 +40,6 @@ public static class ProcessServiceCollectionExtensions
             o.Processes.Add<TProcess>(configure)
         );
     }
-
-    /// <summary>Registers an actor class with the default options.</summary>
-    /// <typeparam name="TProcess">The class.</typeparam>
-    /// <param name="services">The service collection.</param>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public static IServiceCollection AddProcess<[DynamicallyAccessedMembers(KeptTypes.Actor)] TProcess>(
-        this IServiceCollection services
-    )
-        where TProcess : class => AddProcess<TProcess>(services, configure: null);
-
-    /// <summary>Registers an actor class with the default options, for one of several clusters.</summary>
-    /// <typeparam name="TProcess">The class.</typeparam>
-    /// <param name="services">The service collection.</param>
-    /// <param name="name">The cluster name passed to <c>AddPaxtor</c>.</param>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    [OverloadResolutionPriority(-1)]
-    public static IServiceCollection AddProcess<[DynamicallyAccessedMembers(KeptTypes.Actor)] TProcess>(
-        this IServiceCollection services,
-        string name
-    )
-        where TProcess : class => AddProcess<TProcess>(services, configure: null, cluster: name);
 
     /// <summary>
     /// Specifies which actor class <see cref="INames.Get"/> calls for a contract. A node needs it when it does not

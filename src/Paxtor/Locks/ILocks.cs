@@ -73,12 +73,11 @@ public interface ILocks
     /// <exception cref="InvalidOperationException">
     /// A <see cref="LockOwner"/> or actor already has one of the locks.
     /// </exception>
-    /// <remarks>The default implementation supports one key only, through <see cref="LockAsync"/>.</remarks>
     Task<LockResult> LockAllAsync(
         IReadOnlyCollection<LockKey> keys,
         LockOptions? options = null,
         CancellationToken cancellationToken = default
-    ) => LockAsync(LockOwner.OnlyKey(this, keys), options, cancellationToken);
+    );
 
     /// <summary>Acquires an exclusive lock, waiting until it is available.</summary>
     /// <param name="key">The key of the lock.</param>

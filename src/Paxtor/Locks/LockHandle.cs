@@ -30,10 +30,10 @@ public abstract class LockHandle : IAsyncDisposable
     public abstract LockKey Key { get; }
 
     /// <summary>The key of each lock of this handle: several if they were acquired at once, otherwise one.</summary>
-    public virtual IReadOnlyList<LockKey> Keys => [Key];
+    public abstract IReadOnlyList<LockKey> Keys { get; }
 
     /// <summary>The mode in which the lock is held. <see cref="LockMode.Exclusive"/> after an upgrade.</summary>
-    public virtual LockMode Mode => LockMode.Exclusive;
+    public abstract LockMode Mode { get; }
 
     /// <summary>The fencing token, which is greater than that of every previous owner.</summary>
     /// <remarks>
@@ -87,10 +87,7 @@ public abstract class LockHandle : IAsyncDisposable
     /// upgrade that gives up admits readers again before its call completes, unless the quorum does not respond.</para>
     /// <para>Shared owners cannot upgrade, because two of them would wait for each other.</para>
     /// </remarks>
-    public virtual Task UpgradeAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        throw new InvalidOperationException(
-            $"The lock {Key} was not acquired with {nameof(LockMode)}.{nameof(LockMode.Upgradeable)}, so it cannot be upgraded."
-        );
+    public abstract Task UpgradeAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default);
 
     /// <summary>Tries to upgrade the lock like <see cref="UpgradeAsync"/>, but returns false on timeout.</summary>
     /// <param name="timeout">The maximum time to wait. The default, zero, does not wait.</param>

@@ -1,5 +1,3 @@
-using Paxtor.Foundation;
-
 namespace Paxtor;
 
 /// <summary>
@@ -26,11 +24,11 @@ public abstract class LockOwner : ILocks, IAsyncDisposable
     );
 
     /// <inheritdoc/>
-    public virtual Task<LockResult> LockAllAsync(
+    public abstract Task<LockResult> LockAllAsync(
         IReadOnlyCollection<LockKey> keys,
         LockOptions? options = null,
         CancellationToken cancellationToken = default
-    ) => LockAsync(OnlyKey(this, keys), options, cancellationToken);
+    );
 
     /// <inheritdoc/>
     public abstract Task<LockHandle> AcquireAsync(
@@ -47,30 +45,17 @@ public abstract class LockOwner : ILocks, IAsyncDisposable
     );
 
     /// <inheritdoc/>
-    public virtual Task<Pid?> WhereIsAsync(LockKey key, CancellationToken cancellationToken = default) =>
-        throw DefaultMember.NotSupported(this, nameof(WhereIsAsync));
+    public abstract Task<Pid?> WhereIsAsync(LockKey key, CancellationToken cancellationToken = default);
 
     /// <inheritdoc/>
-    public virtual Task<IReadOnlyList<LockQueueEntry>> GetQueueAsync(
+    public abstract Task<IReadOnlyList<LockQueueEntry>> GetQueueAsync(
         LockKey key,
         CancellationToken cancellationToken = default
-    ) => throw DefaultMember.NotSupported(this, nameof(GetQueueAsync));
+    );
 
     /// <inheritdoc/>
-    public virtual LockOwner CreateOwner() => throw DefaultMember.NotSupported(this, nameof(CreateOwner));
+    public abstract LockOwner CreateOwner();
 
     /// <summary>Releases all locks of this owner.</summary>
     public abstract ValueTask DisposeAsync();
-
-    /// <summary>Several locks cannot be taken together or not at all by asking for one after the other.</summary>
-    internal static LockKey OnlyKey(ILocks locks, IReadOnlyCollection<LockKey> keys)
-    {
-        ArgumentNullException.ThrowIfNull(keys);
-        return keys.Distinct().ToArray() switch
-        {
-            [] => throw new ArgumentException("At least one key is required.", nameof(keys)),
-            [LockKey only] => only,
-            _ => throw DefaultMember.NotSupported(locks, nameof(LockAllAsync)),
-        };
-    }
 }

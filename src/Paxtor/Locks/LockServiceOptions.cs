@@ -18,7 +18,7 @@ public sealed record LockServiceOptions
 
     /// <summary>Validates the options.</summary>
     /// <exception cref="ArgumentException">A value is out of range; the message names it.</exception>
-    public void Validate()
+    internal void Validate()
     {
         if (MaxKeyBytes is < 16 or > 3072)
             throw new ArgumentException(

@@ -39,7 +39,7 @@ internal class NodeLocks(LockService service) : ILocks, IFenceChecker
         return StartAsync(default, all, options, static result => result, cancellationToken);
     }
 
-    public virtual Task<LockHandle> AcquireAsync(
+    public Task<LockHandle> AcquireAsync(
         LockKey key,
         TimeSpan? timeout = null,
         CancellationToken cancellationToken = default
@@ -53,7 +53,7 @@ internal class NodeLocks(LockService service) : ILocks, IFenceChecker
             cancellationToken
         );
 
-    public virtual Task<LockHandle?> TryAcquireAsync(
+    public Task<LockHandle?> TryAcquireAsync(
         LockKey key,
         TimeSpan timeout = default,
         CancellationToken cancellationToken = default

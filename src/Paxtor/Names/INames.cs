@@ -1,7 +1,4 @@
-using System.ComponentModel;
 using System.Runtime.CompilerServices;
-using Paxtor.Foundation;
-using Paxtor.Processes;
 
 namespace Paxtor;
 
@@ -41,9 +38,6 @@ namespace Paxtor;
 /// </example>
 public interface INames
 {
-    [ThreadStatic]
-    private static INames? forwarding;
-
     /// <summary>The registry of temporary virtual actors.</summary>
     TemporaryRegistry Temporary { get; }
 
@@ -74,7 +68,7 @@ public interface INames
     /// The interface is not a contract, or its actor class is unknown or ambiguous.
     /// </exception>
     TContract Get<TContract>(LockKey key, CallOptions? options = null)
-        where TContract : class => throw DefaultMember.NotSupported(this, "Get<TContract>");
+        where TContract : class;
 
     /// <summary>
     /// Creates a reference to the virtual actor that <see cref="Get"/> calls. Use it to monitor or activate the actor,
@@ -90,7 +84,7 @@ public interface INames
     /// The interface is not a contract, or its actor class is unknown or ambiguous.
     /// </exception>
     ProcessRef Name<TContract>(LockKey key)
-        where TContract : class => throw DefaultMember.NotSupported(this, "Name<TContract>");
+        where TContract : class;
 
     /// <summary>
     /// Creates a reference to a virtual actor with its own start arguments and options. The actor is activated on first
@@ -109,33 +103,15 @@ public interface INames
     /// The actor's options, or null for the defaults. The class's state store, state size limit, reminder options and
     /// <see cref="NameOptions.Stays"/> always apply, and so does its idle timeout unless one is set here.
     /// </param>
-    ProcessRef Name(LockKey key, ProcessSpec spec, NameOptions? options = null)
-    {
-        // An implementation has this overload or the next, and each defaults to the other. One that has neither must
-        // not overflow the stack.
-        if (ReferenceEquals(forwarding, this))
-            throw DefaultMember.NotSupported(this, "Name(LockKey, ProcessSpec, NameOptions)");
-        INames? outer = forwarding;
-        forwarding = this;
-        try
-        {
-            return Name(key, spec, options?.Restart ?? NameRestart.Temporary, options);
-        }
-        finally
-        {
-            forwarding = outer;
-        }
-    }
+    ProcessRef Name(LockKey key, ProcessSpec spec, NameOptions? options = null);
 
     /// <inheritdoc cref="Name(LockKey, ProcessSpec, NameOptions)" path="/summary|/remarks|/returns|/exception"/>
     /// <param name="key">The actor's full key.</param>
     /// <param name="spec">The class and start arguments.</param>
     /// <param name="restart">Overrides <see cref="NameOptions.Restart"/>.</param>
     /// <param name="options">The actor's other options, or null for the defaults.</param>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    [OverloadResolutionPriority(-1)]
-    ProcessRef Name(LockKey key, ProcessSpec spec, NameRestart restart, NameOptions? options = null) =>
-        Name(key, spec, (options ?? NameOptions.Default) with { Restart = restart });
+    [OverloadResolutionPriority(-1)] // so that a third argument of new() means the options
+    ProcessRef Name(LockKey key, ProcessSpec spec, NameRestart restart, NameOptions? options = null);
 
     /// <summary>Returns the pid of the virtual actor that <see cref="Get"/> calls, without activating it.</summary>
     /// <typeparam name="TContract">The contract.</typeparam>
@@ -144,7 +120,7 @@ public interface INames
     /// <returns>The pid, or null if the actor is not active or its node does not respond.</returns>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
     Task<Pid?> LookupAsync<TContract>(LockKey key, CancellationToken cancellationToken = default)
-        where TContract : class => LookupAsync(Name<TContract>(key), cancellationToken);
+        where TContract : class;
 
     /// <summary>
     /// Checks whether the virtual actor that <see cref="Get"/> calls is active, without activating it.
@@ -155,7 +131,7 @@ public interface INames
     /// <returns>False if the actor is not active or its node does not respond.</returns>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
     Task<bool> IsAliveAsync<TContract>(LockKey key, CancellationToken cancellationToken = default)
-        where TContract : class => IsAliveAsync(Name<TContract>(key), cancellationToken);
+        where TContract : class;
 
     /// <summary>
     /// Stops the permanent actor that <see cref="Get"/> calls, so that it is not restarted. See
@@ -169,8 +145,7 @@ public interface INames
     /// There is no quorum. The actor may have been removed, and the call is safe to retry.
     /// </exception>
     Task<bool> RemoveAsync<TContract>(LockKey key, CancellationToken cancellationToken = default)
-        where TContract : class =>
-        RemoveAsync(KeyOf(Name<TContract>(key), "RemoveAsync<TContract>"), cancellationToken);
+        where TContract : class;
 
     /// <summary>Returns the pid of a virtual actor, without activating it.</summary>
     /// <remarks>
@@ -193,8 +168,7 @@ public interface INames
     /// <param name="cancellationToken">Cancels the operation.</param>
     /// <returns>The pid, or null if the actor is not active or its node does not respond.</returns>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
-    Task<Pid?> LookupAsync(ProcessRef process, CancellationToken cancellationToken = default) =>
-        LookupAsync(KeyOf(process, "LookupAsync(ProcessRef)"), cancellationToken);
+    Task<Pid?> LookupAsync(ProcessRef process, CancellationToken cancellationToken = default);
 
     /// <summary>Checks whether a virtual actor is active, without activating it.</summary>
     /// <remarks>
@@ -214,8 +188,7 @@ public interface INames
     /// <param name="cancellationToken">Cancels the operation.</param>
     /// <returns>False if the actor is not active or its node does not respond.</returns>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
-    Task<bool> IsAliveAsync(ProcessRef process, CancellationToken cancellationToken = default) =>
-        IsAliveAsync(KeyOf(process, "IsAliveAsync(ProcessRef)"), cancellationToken);
+    Task<bool> IsAliveAsync(ProcessRef process, CancellationToken cancellationToken = default);
 
     /// <summary>
     /// Stops a permanent actor, so that it is not restarted until its key is used again. Completes when the actor has
@@ -267,7 +240,7 @@ public interface INames
         string? continuationToken = null,
         CancellationToken cancellationToken = default
     )
-        where TContract : class => throw DefaultMember.NotSupported(this, "ListKeysAsync<TContract>");
+        where TContract : class;
 
     /// <summary>
     /// Returns the reminders of the actor that <see cref="Get"/> calls, earliest first, without activating it.
@@ -281,8 +254,7 @@ public interface INames
         LockKey key,
         CancellationToken cancellationToken = default
     )
-        where TContract : class =>
-        GetRemindersAsync(KeyOf(Name<TContract>(key), "GetRemindersAsync<TContract>"), cancellationToken);
+        where TContract : class;
 
     /// <summary>Returns the reminders of a virtual actor, earliest first, without activating it.</summary>
     /// <remarks>
@@ -293,18 +265,11 @@ public interface INames
     /// <param name="cancellationToken">Cancels the operation.</param>
     /// <returns>The reminders, or an empty list if the actor has none or was never used.</returns>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
-    Task<IReadOnlyList<ReminderInfo>> GetRemindersAsync(LockKey key, CancellationToken cancellationToken = default) =>
-        throw DefaultMember.NotSupported(this, "GetRemindersAsync");
+    Task<IReadOnlyList<ReminderInfo>> GetRemindersAsync(LockKey key, CancellationToken cancellationToken = default);
 
     /// <summary>Returns the publish-subscribe topic with the given key. This is a cheap, local operation.</summary>
     /// <typeparam name="T">The message type, as declared with <c>AddPaxtorTopic</c>.</typeparam>
     /// <param name="key">The topic's key within that type, such as the name of a chat room.</param>
     /// <exception cref="ContractException">This node does not declare the type.</exception>
-    IPaxtorTopic<T> GetTopic<T>(LockKey key) => throw DefaultMember.NotSupported(this, "GetTopic");
-
-    private LockKey KeyOf(ProcessRef process, string member)
-    {
-        ArgumentNullException.ThrowIfNull(process);
-        return process.Key is NamedProcessSpec spec ? spec.Key : throw DefaultMember.NotSupported(this, member);
-    }
+    IPaxtorTopic<T> GetTopic<T>(LockKey key);
 }

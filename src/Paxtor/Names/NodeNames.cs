@@ -50,17 +50,30 @@ internal sealed class NodeNames : INames
     }
 
     public ProcessRef Name<TContract>(LockKey key)
-        where TContract : class
-    {
-        key.ThrowIfDefault();
-        (string name, NameOptions options) = declarations.FindByContract(typeof(TContract));
-        return ProcessRef.Via(Temporary, NamedProcessSpec.OfClass(name, key, options));
-    }
+        where TContract : class => ProcessRef.Via(Temporary, SpecOf<TContract>(key));
 
     public ProcessRef Name(LockKey key, ProcessSpec spec, NameOptions? options = null) =>
         options?.Restart == NameRestart.Permanent
             ? Permanent.Via(key, spec, options)
             : Temporary.Via(key, spec, options);
+
+    public ProcessRef Name(LockKey key, ProcessSpec spec, NameRestart restart, NameOptions? options = null) =>
+        Name(key, spec, (options ?? NameOptions.Default) with { Restart = restart });
+
+    public Task<Pid?> LookupAsync<TContract>(LockKey key, CancellationToken cancellationToken = default)
+        where TContract : class => LookupAsync(Name<TContract>(key), cancellationToken);
+
+    public Task<bool> IsAliveAsync<TContract>(LockKey key, CancellationToken cancellationToken = default)
+        where TContract : class => IsAliveAsync(Name<TContract>(key), cancellationToken);
+
+    public Task<bool> RemoveAsync<TContract>(LockKey key, CancellationToken cancellationToken = default)
+        where TContract : class => RemoveAsync(SpecOf<TContract>(key).Key, cancellationToken);
+
+    public Task<IReadOnlyList<ReminderInfo>> GetRemindersAsync<TContract>(
+        LockKey key,
+        CancellationToken cancellationToken = default
+    )
+        where TContract : class => GetRemindersAsync(SpecOf<TContract>(key).Key, cancellationToken);
 
     public Task<Pid?> LookupAsync(LockKey key, CancellationToken cancellationToken = default) =>
         LookupAsync(key, null, cancellationToken);
@@ -274,6 +287,13 @@ internal sealed class NodeNames : INames
         started is { } service
             ? new ValueTask<NameService>(service)
             : new ValueTask<NameService>(StartAsync(cancellationToken));
+
+    private NamedProcessSpec SpecOf<TContract>(LockKey key)
+    {
+        key.ThrowIfDefault();
+        (string name, NameOptions options) = declarations.FindByContract(typeof(TContract));
+        return NamedProcessSpec.OfClass(name, key, options);
+    }
 
     private async Task<NameService> StartAsync(CancellationToken cancellationToken)
     {

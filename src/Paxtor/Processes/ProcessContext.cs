@@ -1,4 +1,3 @@
-using Paxtor.Foundation;
 using Paxtor.Processes;
 
 namespace Paxtor;
@@ -161,8 +160,7 @@ public abstract class ProcessContext
     /// Whether the timer and its callbacks keep the actor from being moved or deactivated when idle. If false, the
     /// timer pauses for up to a minute after the idle timeout, until no such callback is running.
     /// </param>
-    public virtual IDisposable StartTimer(Func<ValueTask> callback, TimeSpan delay, TimeSpan? period, bool keepAlive) =>
-        throw DefaultMember.NotSupported(this, nameof(StartTimer));
+    public abstract IDisposable StartTimer(Func<ValueTask> callback, TimeSpan delay, TimeSpan? period, bool keepAlive);
 
     /// <summary>
     /// Sets a durable reminder, which calls <see cref="IReminderHandler"/> at each due time. Completes
@@ -200,6 +198,5 @@ public abstract class ProcessContext
     /// <exception cref="InvalidOperationException">
     /// This is not a virtual actor, or its class does not implement <see cref="IReminderHandler"/>.
     /// </exception>
-    public virtual IReadOnlyList<ReminderInfo> GetReminders() =>
-        throw DefaultMember.NotSupported(this, nameof(GetReminders));
+    public abstract IReadOnlyList<ReminderInfo> GetReminders();
 }

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using Paxtor.Trimming;
 
@@ -101,17 +100,6 @@ public sealed class ProcessOptions
         OptionErrors.Check($"The actor class {type.Name}", declared.Names.Validate);
         return this;
     }
-
-    /// <summary>Registers an actor class with the default options.</summary>
-    /// <typeparam name="TProcess">The class.</typeparam>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public ProcessOptions Add<[DynamicallyAccessedMembers(KeptTypes.Actor)] TProcess>()
-        where TProcess : class => Add<TProcess>(configure: null);
-
-    /// <summary>Registers an actor class with the default options.</summary>
-    /// <param name="type">The class.</param>
-    [EditorBrowsable(EditorBrowsableState.Never)]
-    public ProcessOptions Add([DynamicallyAccessedMembers(KeptTypes.Actor)] Type type) => Add(type, configure: null);
 
     /// <summary>
     /// Specifies which actor class <see cref="INames.Get"/> calls for a contract. A node needs it when it does not

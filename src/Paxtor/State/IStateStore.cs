@@ -1,5 +1,3 @@
-using Paxtor.Foundation;
-
 namespace Paxtor;
 
 /// <summary>
@@ -63,7 +61,10 @@ public interface IStateStore
         string? after,
         int limit,
         CancellationToken cancellationToken = default
-    ) => throw DefaultMember.NotSupported(this, nameof(ListNamesAsync));
+    ) =>
+        throw new NotSupportedException(
+            $"{GetType()} does not implement {nameof(ListNamesAsync)}. Add that member to the class."
+        );
 }
 
 /// <summary>A state in an <see cref="IStateStore"/>.</summary>

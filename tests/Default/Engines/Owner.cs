@@ -23,5 +23,8 @@ public sealed class Owner(long token, params LockKey[] keys) : LockHandle
 
     public override void ThrowIfLost() { }
 
+    public override Task UpgradeAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException();
+
     public override ValueTask DisposeAsync() => ValueTask.CompletedTask;
 }

@@ -80,7 +80,7 @@ type Plan(state: DurableState<int>, context: ProcessContext) =
             }
 
     interface IReminderHandler with
-        member _.OnReminderAsync reminder = state.SaveAsync(state.Value + 1, reminder)
+        member _.OnReminderAsync(reminder, _) = state.SaveAsync(state.Value + 1, reminder)
 
 type StateTests() =
     [<Fact>]

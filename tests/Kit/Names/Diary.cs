@@ -58,6 +58,6 @@ public sealed class Diary(DurableState<DiaryPages> pages, ProcessContext context
         CancellationToken cancellationToken
     ) => await WriteAsync($"{message}");
 
-    public ValueTask OnReminderAsync(Reminder reminder) =>
+    public ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken) =>
         pages.SaveAsync(new DiaryPages(Lines.Add(reminder.Name)), reminder);
 }

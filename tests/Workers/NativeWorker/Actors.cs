@@ -74,7 +74,8 @@ public sealed class Cell<T>([StartArgument] (int, Size) key, DurableState<T> sta
 
     public ValueTask<T?> GetAsync() => new(state.Value);
 
-    public ValueTask OnReminderAsync(Reminder reminder) => state.SaveAsync(next!, reminder);
+    public ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken) =>
+        state.SaveAsync(next!, reminder);
 }
 
 [ProcessContract("profile")]

@@ -81,7 +81,7 @@ internal sealed class PlainClerk(Work work, PaxtorNode node, ProcessContext cont
 {
     public async ValueTask WorkAsync(string id) => await work.RunAsync("plain-method", id, CancellationToken.None);
 
-    public async ValueTask OnReminderAsync(Reminder reminder) =>
+    public async ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken) =>
         await work.RunAsync("plain-reminder", reminder.Name, CancellationToken.None);
 }
 

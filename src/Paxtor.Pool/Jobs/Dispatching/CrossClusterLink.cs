@@ -206,7 +206,7 @@ internal sealed class CrossClusterLinkProcess : IExitHandler, IDownHandler
     /// <summary>Sets the link that this process serves. Call it before the job is started.</summary>
     public void Serve(CrossClusterLink served) => link = served;
 
-    public ValueTask OnExitAsync(Pid from, ExitReason reason)
+    public ValueTask OnExitAsync(Pid from, ExitReason reason, CancellationToken cancellationToken)
     {
         // The exit comes from the node itself, which stops.
         if (from.Number == 0)
@@ -216,7 +216,12 @@ internal sealed class CrossClusterLinkProcess : IExitHandler, IDownHandler
         return default;
     }
 
-    public ValueTask OnDownAsync(MonitorRef monitor, ProcessRef process, ExitReason reason)
+    public ValueTask OnDownAsync(
+        MonitorRef monitor,
+        ProcessRef process,
+        ExitReason reason,
+        CancellationToken cancellationToken
+    )
     {
         link?.OnJobDown();
         return default;

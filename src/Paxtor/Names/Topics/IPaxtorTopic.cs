@@ -69,10 +69,7 @@ public interface IPaxtorTopic<T>
     /// Subscribes like <see cref="SubscribeAsync"/>, but the stream completes when the host begins to shut down, or
     /// without a host, when the node stops. Use it for a web response, which the shutdown would otherwise wait for.
     /// </summary>
-    /// <remarks>
-    /// If the shutdown begins before the subscription is established, the stream is empty. Unless your own
-    /// implementation of this interface overrides the method, it calls <see cref="SubscribeAsync"/>.
-    /// </remarks>
+    /// <remarks>If the shutdown begins before the subscription is established, the stream is empty.</remarks>
     /// <example>
     /// <code>
     /// app.MapGet("/news", async (INames names, CancellationToken aborted) =>
@@ -83,7 +80,7 @@ public interface IPaxtorTopic<T>
     /// <returns>A stream of messages, for one enumeration at a time. Leaving the loop unsubscribes.</returns>
     Task<IAsyncEnumerable<PaxtorTopicMessage<T>>> SubscribeUntilShutdownAsync(
         CancellationToken cancellationToken = default
-    ) => SubscribeAsync(cancellationToken);
+    );
 
     /// <summary>
     /// Durably subscribes a virtual actor, which is then activated as messages arrive. The operation is idempotent, so

@@ -180,7 +180,7 @@ internal sealed class TopicActor(ProcessContext context)
         return true;
     }
 
-    public ValueTask OnReminderAsync(Reminder reminder) => default;
+    public ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken) => default;
 
     /// <summary>Hands the topic over. Unlike <c>OnStopAsync</c>, it also runs after an interrupted start.</summary>
     public async ValueTask DisposeAsync()

@@ -47,7 +47,7 @@ internal sealed class TopicRelay(ProcessContext context) : ITopicRelay, IProcess
     /// Stays during a shutdown until the running handlers have finished. If a topic could not withdraw its offers
     /// meanwhile, it would have to count all their messages as lost.
     /// </summary>
-    public async ValueTask OnExitAsync(Pid from, ExitReason reason)
+    public async ValueTask OnExitAsync(Pid from, ExitReason reason, CancellationToken cancellationToken)
     {
         await Task.WhenAll(inboxes.Values.SelectMany(static all => all.Values).Select(static i => i.Answered))
             .ConfigureAwait(true);

@@ -47,7 +47,8 @@ public class Supervisor : ISupervisor, ISupervisorControl, IExitHandler, IProces
 
     ValueTask IProcessStart.OnStartAsync(CancellationToken cancellationToken) => supervision.BeginAsync();
 
-    ValueTask IExitHandler.OnExitAsync(Pid from, ExitReason reason) => supervision.OnExitAsync(from, reason);
+    ValueTask IExitHandler.OnExitAsync(Pid from, ExitReason reason, CancellationToken cancellationToken) =>
+        supervision.OnExitAsync(from, reason);
 
     ValueTask<StartAnswer> ISupervisor.StartChildAsync(ChildSpec child, CancellationToken cancellationToken)
     {
@@ -74,7 +75,7 @@ public class Supervisor : ISupervisor, ISupervisorControl, IExitHandler, IProces
 
     ValueTask ISupervisorControl.TryAgainAsync(string key) => supervision.TryAgainAsync(key);
 
-    async ValueTask IProcessStop.OnStopAsync(ExitReason reason)
+    async ValueTask IProcessStop.OnStopAsync(ExitReason reason, CancellationToken cancellationToken)
     {
         isStopped = true;
         // Continues on the caller's context, if there is one. In the simulator that keeps the code on the loop.

@@ -1,5 +1,3 @@
-using Paxtor.Foundation;
-
 namespace Paxtor;
 
 /// <summary>
@@ -77,8 +75,7 @@ public interface IScheduledJobs
     /// </returns>
     /// <inheritdoc cref="RunNowAsync" path="/param|/exception"/>
     /// <remarks>The run is not retried. After it returns, later due times and waiting requests run normally.</remarks>
-    Task<bool> CancelAsync(LockKey key, CancellationToken cancellationToken = default) =>
-        throw DefaultMember.NotSupported(this, nameof(CancelAsync));
+    Task<bool> CancelAsync(LockKey key, CancellationToken cancellationToken = default);
 
     /// <summary>Cancels the run in progress only if it has the given due time.</summary>
     /// <param name="key">The key passed to <c>AddClusterSingleton</c>.</param>
@@ -86,6 +83,5 @@ public interface IScheduledJobs
     /// <param name="cancellationToken">Cancels the wait. The change may still take effect.</param>
     /// <returns>False if that run is not in progress.</returns>
     /// <inheritdoc cref="RunNowAsync" path="/exception"/>
-    Task<bool> CancelAsync(LockKey key, DateTimeOffset due, CancellationToken cancellationToken = default) =>
-        throw DefaultMember.NotSupported(this, nameof(CancelAsync));
+    Task<bool> CancelAsync(LockKey key, DateTimeOffset due, CancellationToken cancellationToken = default);
 }

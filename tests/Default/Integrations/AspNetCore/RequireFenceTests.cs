@@ -285,6 +285,8 @@ public sealed class RequireFenceTests : IAsyncLifetime
     private sealed class StillHeld(LockHandle lost) : LockHandle
     {
         public override LockKey Key => lost.Key;
+        public override IReadOnlyList<LockKey> Keys => lost.Keys;
+        public override LockMode Mode => lost.Mode;
         public override long Token => lost.Token;
         public override Pid Pid => lost.Pid;
         public override CancellationToken Lost => CancellationToken.None;

@@ -196,5 +196,5 @@ public sealed class Account(DurableState<int> state, ProcessContext context)
         return Task.CompletedTask;
     }
 
-    public ValueTask OnReminderAsync(Reminder reminder) => default;
+    public ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken) => default;
 }

@@ -37,8 +37,6 @@ public sealed class PublicCallTests : IDisposable
         ["TcpNetwork"] = "Only a node calls it. PaxtorNode.DisposeAsync covers its disposal.",
         ["NoticeConnection"] = "A property that starts no work.",
         ["IPool.AttachAsync"] = "It needs a second program that runs a pool node.",
-        ["JobPool"] = "The one in Paxtor.Pooling.Jobs only returns the tasks of IPool.",
-        ["JobPoolExtensions"] = "It only returns the task of IPool.AttachAsync.",
     };
 
     private readonly TempFolder folder = new();

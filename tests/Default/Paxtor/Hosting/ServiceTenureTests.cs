@@ -64,6 +64,10 @@ public sealed class ServiceTenureTests
     {
         public override LockKey Key => "k";
 
+        public override IReadOnlyList<LockKey> Keys => [Key];
+
+        public override LockMode Mode => LockMode.Exclusive;
+
         public override long Token => 1;
 
         public override Pid Pid => default;
@@ -73,6 +77,9 @@ public sealed class ServiceTenureTests
         public override bool IsHeld => !lost.IsCancellationRequested;
 
         public override void ThrowIfLost() { }
+
+        public override Task UpgradeAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+            throw new NotSupportedException();
 
         public override ValueTask DisposeAsync() => ValueTask.CompletedTask;
     }

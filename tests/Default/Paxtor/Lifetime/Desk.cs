@@ -135,7 +135,8 @@ internal sealed class TokenlessClerk(Desk desk, PaxtorNode node, ProcessContext 
     : ClerkBase(desk, node, context),
         IReminderHandler
 {
-    public ValueTask OnReminderAsync(Reminder reminder) => WorkAsync(CancellationToken.None);
+    public ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken) =>
+        WorkAsync(CancellationToken.None);
 }
 
 [Process("clerk")]

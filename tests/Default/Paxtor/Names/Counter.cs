@@ -121,13 +121,13 @@ public sealed class Counter(
         }
     }
 
-    public ValueTask OnExitAsync(Pid from, ExitReason reason)
+    public ValueTask OnExitAsync(Pid from, ExitReason reason, CancellationToken cancellationToken)
     {
         board.Write($"trapped {reason}");
         return ValueTask.CompletedTask;
     }
 
-    public async ValueTask OnStopAsync(ExitReason reason)
+    public async ValueTask OnStopAsync(ExitReason reason, CancellationToken cancellationToken)
     {
         board.Write($"stop {tenure?.Key.ToString() ?? "none"}: {reason}");
         if (tag == "stops slowly")

@@ -67,7 +67,12 @@ public class Drawer(DurableState<DrawerState> state, ProcessContext context) : I
         }
     }
 
-    public ValueTask OnDownAsync(MonitorRef monitor, ProcessRef process, ExitReason reason) => ValueTask.CompletedTask;
+    public ValueTask OnDownAsync(
+        MonitorRef monitor,
+        ProcessRef process,
+        ExitReason reason,
+        CancellationToken cancellationToken
+    ) => ValueTask.CompletedTask;
 }
 
 /// <summary>A process that cannot start on one of the nodes.</summary>

@@ -89,7 +89,7 @@ public abstract class KioskCode(DurableState<KioskState> state, ProcessContext c
 
     public ValueTask RemindAsync(int seconds) => context.RemindAsync("r", Schedule.In(TimeSpan.FromSeconds(seconds)));
 
-    public ValueTask OnReminderAsync(Reminder reminder) =>
+    public ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken) =>
         state.SaveAsync(new KioskState([.. state.Value?.Items ?? [], Reminded]), reminder);
 
     public async IAsyncEnumerable<Pid> WatchAsync()

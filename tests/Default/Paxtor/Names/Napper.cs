@@ -46,13 +46,13 @@ public sealed class Napper([StartArgument] string board, ProcessContext context)
         await board.Pass("gate");
     }
 
-    public ValueTask OnReminderAsync(Reminder reminder)
+    public ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken)
     {
         board.Write(reminder.Name);
         return default;
     }
 
-    public ValueTask OnStopAsync(ExitReason reason)
+    public ValueTask OnStopAsync(ExitReason reason, CancellationToken cancellationToken)
     {
         board.Write(reason.ToString().Contains("idle", StringComparison.Ordinal) ? "idle" : "stop");
         return default;

@@ -110,7 +110,7 @@ public sealed class TypedKeyTests
             return id.ToString();
         }
 
-        public ValueTask OnReminderAsync(Reminder reminder)
+        public ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken)
         {
             Reminded.Add(id);
             return ValueTask.CompletedTask;

@@ -53,7 +53,7 @@ public sealed class Alarm([StartArgument] string key, DurableState<AlarmState> s
         return ValueTask.CompletedTask;
     }
 
-    public async ValueTask OnReminderAsync(Reminder reminder)
+    public async ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken)
     {
         List<Reminder> handled = Handled.GetOrAdd(key, static _ => []);
         handled.Add(reminder);

@@ -56,7 +56,7 @@ public sealed class Errands([StartArgument] string key, DurableState<string> sta
 
     public ValueTask SendAsync() => CallAsync();
 
-    public ValueTask OnReminderAsync(Reminder reminder)
+    public ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken)
     {
         script.Got.Add((reminder, context.Time.GetUtcNow()));
         return script.OnReminder(this, reminder);

@@ -50,7 +50,7 @@ public sealed class WishList(DurableState<Wishes> state, ProcessContext context)
         await state.SaveAsync(new Wishes(long.MaxValue, [.. state.Value?.Items ?? [], wish]));
     }
 
-    public ValueTask OnReminderAsync(Reminder reminder) => default;
+    public ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken) => default;
 }
 
 /// <summary>The state of <see cref="WishList"/>. JavaScript's numbers cannot hold its id.</summary>

@@ -32,7 +32,7 @@ public sealed class Book(DurableState<BookState> state, ProcessContext context) 
         context.Exit();
     }
 
-    public ValueTask OnReminderAsync(Reminder reminder) =>
+    public ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken) =>
         state.SaveAsync(
             new BookState(Entries.Add(int.Parse(reminder.Name, System.Globalization.CultureInfo.InvariantCulture))),
             reminder

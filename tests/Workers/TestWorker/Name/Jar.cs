@@ -29,7 +29,7 @@ public sealed class Jar(DurableState<JarState> state, ProcessContext context) : 
 
     public ValueTask PlanAsync() => context.RemindAsync("weekly", Schedule.Every(TimeSpan.FromDays(7)));
 
-    public async ValueTask OnReminderAsync(Reminder reminder) => await AddAsync(1);
+    public async ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken) => await AddAsync(1);
 
     public ValueTask ExitAsync()
     {

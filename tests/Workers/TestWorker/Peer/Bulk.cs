@@ -74,7 +74,7 @@ public sealed class SavedBulk(DurableState<Parcel> state, ProcessContext context
 
     public override ValueTask RemindAsync() => context.RemindAsync(Value.Text!, Schedule.Every(TimeSpan.FromHours(1)));
 
-    public ValueTask OnReminderAsync(Reminder reminder) => ValueTask.CompletedTask;
+    public ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken) => ValueTask.CompletedTask;
 }
 
 /// <summary>Is declared with a state store.</summary>

@@ -68,7 +68,7 @@ internal abstract class Scripted(Shop shop, INames names, ProcessContext context
             await start(this);
     }
 
-    public async ValueTask OnStopAsync(ExitReason reason)
+    public async ValueTask OnStopAsync(ExitReason reason, CancellationToken cancellationToken)
     {
         if (shop.OnStop.TryRemove(GetType(), out Func<Scripted, ValueTask<string>>? stop))
             await stop(this);

@@ -94,7 +94,7 @@ public sealed class Mirror : IMirror, IProcessStart, IProcessStop
         return default;
     }
 
-    public ValueTask OnStopAsync(ExitReason reason)
+    public ValueTask OnStopAsync(ExitReason reason, CancellationToken cancellationToken)
     {
         board.Write($"stop {Look()}");
         return default;

@@ -189,7 +189,7 @@ public sealed class Probe(
         await processes.Get<IProbe>(context.Self, Deadlines.PatientCalls).AddAsync(1);
 #pragma warning restore PAX025
 
-    public async ValueTask OnStopAsync(ExitReason reason)
+    public async ValueTask OnStopAsync(ExitReason reason, CancellationToken cancellationToken)
     {
         await Task.Yield();
         board.Write($"{tag} stopped: {reason}");

@@ -99,7 +99,7 @@ public sealed class Streamer([StartArgument] string board, ProcessContext contex
 
     public void Leave() => context.Exit();
 
-    public ValueTask OnStopAsync(ExitReason reason)
+    public ValueTask OnStopAsync(ExitReason reason, CancellationToken cancellationToken)
     {
         board.Write("stopped");
         return default;

@@ -91,7 +91,12 @@ public sealed class Stress : IStress, IDownHandler, IExitHandler, IProcessStop
 
     public ValueTask<(int Fired, int TakenBack, int Twice)> FiredAsync() => new((fired, takenBack, twice));
 
-    public ValueTask OnDownAsync(MonitorRef monitor, ProcessRef process, ExitReason reason)
+    public ValueTask OnDownAsync(
+        MonitorRef monitor,
+        ProcessRef process,
+        ExitReason reason,
+        CancellationToken cancellationToken
+    )
     {
         Enter();
         fired++;
@@ -101,9 +106,9 @@ public sealed class Stress : IStress, IDownHandler, IExitHandler, IProcessStop
         return default;
     }
 
-    public ValueTask OnExitAsync(Pid from, ExitReason reason) => default;
+    public ValueTask OnExitAsync(Pid from, ExitReason reason, CancellationToken cancellationToken) => default;
 
-    public ValueTask OnStopAsync(ExitReason reason)
+    public ValueTask OnStopAsync(ExitReason reason, CancellationToken cancellationToken)
     {
         stopped = true;
         return default;

@@ -99,13 +99,18 @@ public sealed class Watcher : IWatcher, IExitHandler, IDownHandler
         return default;
     }
 
-    public ValueTask OnExitAsync(Pid from, ExitReason reason)
+    public ValueTask OnExitAsync(Pid from, ExitReason reason, CancellationToken cancellationToken)
     {
         board.Write($"exit of {from.Number}: {reason}");
         return default;
     }
 
-    public ValueTask OnDownAsync(MonitorRef monitor, ProcessRef process, ExitReason reason)
+    public ValueTask OnDownAsync(
+        MonitorRef monitor,
+        ProcessRef process,
+        ExitReason reason,
+        CancellationToken cancellationToken
+    )
     {
         board.Write($"down of {process}: {reason}");
         return default;

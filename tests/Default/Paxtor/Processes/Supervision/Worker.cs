@@ -57,13 +57,13 @@ public sealed class Worker([StartArgument] string board, [StartArgument] string 
 
     public async ValueTask LockAsync(string key) => await context.Locks.AcquireAsync(key);
 
-    public ValueTask OnExitAsync(Pid from, ExitReason reason)
+    public ValueTask OnExitAsync(Pid from, ExitReason reason, CancellationToken cancellationToken)
     {
         board.Write($"{tag} hears {reason}");
         return default;
     }
 
-    public ValueTask OnStopAsync(ExitReason reason)
+    public ValueTask OnStopAsync(ExitReason reason, CancellationToken cancellationToken)
     {
         board.Write($"{tag} ends: {reason}");
         return default;

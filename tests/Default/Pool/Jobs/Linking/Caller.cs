@@ -15,7 +15,7 @@ internal sealed class Caller : IExitHandler
 
     public ProcessContext Context { get; }
 
-    public ValueTask OnExitAsync(Pid from, ExitReason reason)
+    public ValueTask OnExitAsync(Pid from, ExitReason reason, CancellationToken cancellationToken)
     {
         // Its node stops.
         if (from.Number == 0 && reason.Kind == ExitKind.Shutdown)

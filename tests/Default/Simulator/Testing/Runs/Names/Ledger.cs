@@ -56,7 +56,8 @@ internal sealed class Ledger : ILedger, IReminderHandler
     public ValueTask RemindAsync(string name, TimeSpan span) =>
         context.RemindAsync(name, name == "once" ? Schedule.In(span) : Schedule.Every(span));
 
-    public ValueTask OnReminderAsync(Reminder reminder) => SaveAsync(audit.Reminding(tenure, reminder), reminder);
+    public ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken) =>
+        SaveAsync(audit.Reminding(tenure, reminder), reminder);
 
     private async ValueTask SaveAsync(long id, Reminder? reminder)
     {

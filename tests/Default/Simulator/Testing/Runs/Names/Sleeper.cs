@@ -43,7 +43,7 @@ internal sealed class Sleeper([StartArgument] string run, [StartArgument] int ke
 
     public void Note(int sender, int number) => run.Handled(key, sender, number);
 
-    public async ValueTask OnStopAsync(ExitReason reason)
+    public async ValueTask OnStopAsync(ExitReason reason, CancellationToken cancellationToken)
     {
         TaskCompletionSource passed = new();
         await using ITimer timer = context.Time.CreateTimer(

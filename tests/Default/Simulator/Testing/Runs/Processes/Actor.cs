@@ -137,7 +137,7 @@ public sealed class Actor : IActor, IExitHandler, IDownHandler, IProcessStart, I
     }
 
     /// <inheritdoc/>
-    public ValueTask OnExitAsync(Pid from, ExitReason reason)
+    public ValueTask OnExitAsync(Pid from, ExitReason reason, CancellationToken cancellationToken)
     {
         Check(() =>
         {
@@ -152,7 +152,12 @@ public sealed class Actor : IActor, IExitHandler, IDownHandler, IProcessStart, I
     }
 
     /// <inheritdoc/>
-    public ValueTask OnDownAsync(MonitorRef monitor, ProcessRef process, ExitReason reason)
+    public ValueTask OnDownAsync(
+        MonitorRef monitor,
+        ProcessRef process,
+        ExitReason reason,
+        CancellationToken cancellationToken
+    )
     {
         Check(() =>
         {
@@ -171,7 +176,7 @@ public sealed class Actor : IActor, IExitHandler, IDownHandler, IProcessStart, I
     }
 
     /// <inheritdoc/>
-    public ValueTask OnStopAsync(ExitReason reason)
+    public ValueTask OnStopAsync(ExitReason reason, CancellationToken cancellationToken)
     {
         Check(() =>
         {

@@ -13,5 +13,5 @@ internal sealed class Alarm(ProcessContext context) : IAlarm, IReminderHandler
     public ValueTask SetAsync(bool reminds) =>
         reminds ? context.RemindAsync("ring", Schedule.Every(TimeSpan.FromSeconds(1))) : default;
 
-    public ValueTask OnReminderAsync(Reminder reminder) => default;
+    public ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken) => default;
 }
