@@ -8,7 +8,7 @@ using Microsoft.CodeAnalysis.Operations;
 
 namespace Paxtor.Generators;
 
-/// <summary>Reports a handler that is missing, blocks the messages of its process, or runs outside of it.</summary>
+/// <summary>Reports a handler that blocks the messages of its process, or runs outside of it.</summary>
 [DiagnosticAnalyzer(LanguageNames.CSharp)]
 public sealed class HandlerAnalyzer : DiagnosticAnalyzer
 {
@@ -34,18 +34,9 @@ public sealed class HandlerAnalyzer : DiagnosticAnalyzer
         "System.Threading.Tasks.ValueTask<TResult>.Result",
     };
 
-    /// <summary>Both overloads of their method have a default body, so the compiler requires neither.</summary>
-    private static readonly string[] HandlerInterfaces =
-    [
-        "Paxtor.IReminderHandler",
-        "Paxtor.IDownHandler",
-        "Paxtor.IExitHandler",
-        "Paxtor.IProcessStop",
-    ];
-
     /// <inheritdoc/>
     public override ImmutableArray<DiagnosticDescriptor> SupportedDiagnostics { get; } =
-    [Rules.Blocking, Rules.LeavesProcess, Rules.OwnProxy, Rules.MissingHandler];
+    [Rules.Blocking, Rules.LeavesProcess, Rules.OwnProxy];
 
     /// <inheritdoc/>
     public override void Initialize(AnalysisContext context)
@@ -56,7 +47,6 @@ public sealed class HandlerAnalyzer : DiagnosticAnalyzer
         {
             if (start.Compilation.GetTypeByMetadataName(KnownTypes.ContractAttribute) is null)
                 return;
-            start.RegisterSymbolAction(Class, SymbolKind.NamedType);
             start.RegisterSymbolStartAction(
                 static type =>
                 {
@@ -68,29 +58,6 @@ public sealed class HandlerAnalyzer : DiagnosticAnalyzer
                 SymbolKind.NamedType
             );
         });
-    }
-
-    private static void Class(SymbolAnalysisContext context)
-    {
-        INamedTypeSymbol type = (INamedTypeSymbol)context.Symbol;
-        if (type.TypeKind != TypeKind.Class)
-            return;
-        foreach (INamedTypeSymbol handler in type.AllInterfaces)
-        {
-            if (!Array.Exists(HandlerInterfaces, name => KnownTypes.Is(handler, name)))
-                continue;
-            ImmutableArray<ISymbol> overloads = handler.GetMembers();
-            if (
-                overloads.All(m =>
-                    SymbolEqualityComparer.Default.Equals(type.FindImplementationForInterfaceMember(m), m)
-                )
-            )
-                context.ReportDiagnostic(
-                    new Violation(Rules.MissingHandler, type, type.Name, handler.Name, overloads[0].Name).ToDiagnostic(
-                        type
-                    )
-                );
-        }
     }
 
     private static void Property(OperationAnalysisContext context)

@@ -169,13 +169,6 @@ internal static class Rules
         Processes
     );
 
-    public static readonly DiagnosticDescriptor MissingHandler = Error(
-        "PAX028",
-        "Handler is not implemented",
-        "{0} implements {1}, but neither overload of {2}: add the one that takes a CancellationToken",
-        Processes
-    );
-
     public static readonly DiagnosticDescriptor InjectedDbContext = Info(
         "PAX029",
         "DbContext lives as long as its actor",

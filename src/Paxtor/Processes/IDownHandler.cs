@@ -1,5 +1,3 @@
-using Paxtor.Foundation;
-
 namespace Paxtor;
 
 /// <summary>Implemented by actors that monitor other actors with <see cref="ProcessContext.Monitor"/>.</summary>
@@ -23,15 +21,5 @@ public interface IDownHandler
         ProcessRef process,
         ExitReason reason,
         CancellationToken cancellationToken
-    ) => OnDownAsync(monitor, process, reason);
-
-    /// <summary>The handler without a token. Implement either overload; if both, only the other is called.</summary>
-    /// <param name="monitor">The monitor.</param>
-    /// <param name="process">The actor that was monitored.</param>
-    /// <param name="reason">
-    /// The exit reason, <see cref="ExitReason.NoProcess"/> if the actor did not exist, or
-    /// <see cref="ExitReason.NoConnection"/> if its node is unreachable.
-    /// </param>
-    ValueTask OnDownAsync(MonitorRef monitor, ProcessRef process, ExitReason reason) =>
-        throw DefaultMember.NotSupported(this, nameof(OnDownAsync));
+    );
 }

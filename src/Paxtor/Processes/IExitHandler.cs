@@ -1,5 +1,3 @@
-using Paxtor.Foundation;
-
 namespace Paxtor;
 
 /// <summary>
@@ -16,11 +14,5 @@ public interface IExitHandler
     /// <param name="cancellationToken">
     /// Cancelled when this actor must exit. In a graceful shutdown, the handler first has time to finish.
     /// </param>
-    ValueTask OnExitAsync(Pid from, ExitReason reason, CancellationToken cancellationToken) =>
-        OnExitAsync(from, reason);
-
-    /// <summary>The handler without a token. Implement either overload; if both, only the other is called.</summary>
-    /// <param name="from">The actor that exited or sent the signal.</param>
-    /// <param name="reason">The exit reason.</param>
-    ValueTask OnExitAsync(Pid from, ExitReason reason) => throw DefaultMember.NotSupported(this, nameof(OnExitAsync));
+    ValueTask OnExitAsync(Pid from, ExitReason reason, CancellationToken cancellationToken);
 }

@@ -1,5 +1,3 @@
-using Paxtor.Foundation;
-
 namespace Paxtor;
 
 /// <summary>Implemented by actors that need to clean up when they exit.</summary>
@@ -18,9 +16,5 @@ public interface IProcessStop
     /// Cancelled, possibly before the call, if the cleanup must not wait: the actor is killed, its node has run out of
     /// time to stop, or a virtual actor is lost with its node's session.
     /// </param>
-    ValueTask OnStopAsync(ExitReason reason, CancellationToken cancellationToken) => OnStopAsync(reason);
-
-    /// <summary>The handler without a token. Implement either overload; if both, only the other is called.</summary>
-    /// <param name="reason">The exit reason.</param>
-    ValueTask OnStopAsync(ExitReason reason) => throw DefaultMember.NotSupported(this, nameof(OnStopAsync));
+    ValueTask OnStopAsync(ExitReason reason, CancellationToken cancellationToken);
 }

@@ -1,5 +1,3 @@
-using Paxtor.Foundation;
-
 namespace Paxtor;
 
 /// <summary>
@@ -53,9 +51,5 @@ public interface IReminderHandler
     /// for another token, such as <see cref="ProcessContext.Stopping"/>, throw: returning marks the reminder as
     /// handled.
     /// </param>
-    ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken) => OnReminderAsync(reminder);
-
-    /// <summary>The handler without a token. Implement either overload; if both, only the other is called.</summary>
-    /// <param name="reminder">The reminder that is due.</param>
-    ValueTask OnReminderAsync(Reminder reminder) => throw DefaultMember.NotSupported(this, nameof(OnReminderAsync));
+    ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken);
 }

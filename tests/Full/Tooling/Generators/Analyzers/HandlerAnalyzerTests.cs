@@ -32,21 +32,13 @@ public sealed class HandlerAnalyzerTests
     [InlineData("IDownHandler", "OnDownAsync(MonitorRef m, ProcessRef p, ExitReason r")]
     [InlineData("IExitHandler", "OnExitAsync(Pid p, ExitReason r")]
     [InlineData("IProcessStop", "OnStopAsync(ExitReason r")]
-    public async Task HandlerInterface_NeedsOneOfItsOverloads(string handler, string method)
+    public void HandlerWithoutAToken_DoesNotCompile(string handler, string method)
     {
-        Diagnostic found = Assert.Single(await Compiled.AnalyzeAsync($"public class P : {handler} {{ }}"));
-        Assert.Equal("PAX028", found.Id);
-        Assert.Contains(handler, found.GetMessage(), StringComparison.Ordinal);
-        Assert.Empty(
-            await Compiled.AnalyzeAsync(
-                $$"""
-                public class Old : {{handler}} { public ValueTask {{method}}) => default; }
-                public class New : {{handler}} { public ValueTask {{method}}, CancellationToken t) => default; }
-                public class Explicit : {{handler}} { ValueTask {{handler}}.{{method}}) => default; }
-                public class Derived : New { }
-                """
-            )
-        );
+        Compiled Declare(string token) =>
+            Compiled.From($"public class P : {handler} {{ public ValueTask {method}{token}) => default; }}");
+
+        Assert.Equal("CS0535", Assert.Single(Declare("").Problems).Id);
+        Assert.Empty(Declare(", CancellationToken t").Problems);
     }
 
     [Fact]
