@@ -1,7 +1,7 @@
 namespace Paxtor.Coordination;
 
 /// <summary>The property of a key that a <see cref="Compare"/> tests. The numeric values match etcd's.</summary>
-public enum CompareTarget
+internal enum CompareTarget
 {
     /// <summary>The number of puts since the key was created; 0 for a key that does not exist.</summary>
     Version = 0,
@@ -20,7 +20,7 @@ public enum CompareTarget
 }
 
 /// <summary>The operator of a <see cref="Compare"/>. The numeric values match etcd's.</summary>
-public enum CompareOperator
+internal enum CompareOperator
 {
     /// <summary>Equal to the operand.</summary>
     Equal = 0,
@@ -39,7 +39,7 @@ public enum CompareOperator
 /// <remarks>
 /// A condition on a range must hold for every key in it. An empty range is treated as a single key that does not exist.
 /// </remarks>
-public readonly record struct Compare
+internal readonly record struct Compare
 {
     private Compare(
         KeyRange range,

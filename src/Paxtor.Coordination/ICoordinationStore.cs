@@ -17,7 +17,7 @@ namespace Paxtor.Coordination;
 /// revision of a key that they own.</para>
 /// </remarks>
 [OnLoop]
-public interface ICoordinationStore : IAsyncDisposable
+internal interface ICoordinationStore : IAsyncDisposable
 {
     /// <summary>The event loop of the node that uses the store.</summary>
     EventLoop Loop { get; }

@@ -7,7 +7,7 @@ namespace Paxtor.Coordination;
 /// the event loop.
 /// </summary>
 [OnLoop]
-public interface IStoreStatus
+internal interface IStoreStatus
 {
     /// <summary>The highest revision of the store that this node has seen.</summary>
     long KnownRevision { get; }

@@ -5,11 +5,11 @@ namespace Paxtor.Coordination;
 /// <summary>
 /// A running watch. Dispose it on the event loop to stop it; its observer then receives no further calls.
 /// </summary>
-public interface IWatch : IDisposable { }
+internal interface IWatch : IDisposable { }
 
 /// <summary>Receives the changes that a watch reports. Called on the event loop.</summary>
 [OnLoop]
-public interface IWatchObserver
+internal interface IWatchObserver
 {
     /// <summary>Called with all changes of one or more revisions, in revision order.</summary>
     /// <param name="events">The changes. Empty if the call only reports progress.</param>

@@ -1,7 +1,7 @@
 namespace Paxtor.Coordination;
 
 /// <summary>A single key or a half-open range of keys, equivalent to etcd's <c>key</c> and <c>range_end</c>.</summary>
-public readonly record struct KeyRange
+internal readonly record struct KeyRange
 {
     private static readonly StoreKey NoEnd = new([0]);
 

@@ -9,7 +9,7 @@ namespace Paxtor.Coordination;
 /// <param name="ModRevision">The revision of its last change.</param>
 /// <param name="Version">The number of puts since it was created; 1 after the first.</param>
 /// <param name="Lease">The lease that it is attached to, or none.</param>
-public sealed record KeyValue(
+internal sealed record KeyValue(
     StoreKey Key,
     ReadOnlyMemory<byte> Value,
     long CreateRevision,

@@ -2,7 +2,7 @@ namespace Paxtor.Coordination;
 
 /// <summary>Identifies a lease. The client chooses the id, so that a grant is safe to retry.</summary>
 /// <param name="Value">A positive random number, or zero for no lease.</param>
-public readonly record struct LeaseId(long Value)
+internal readonly record struct LeaseId(long Value)
 {
     /// <summary>No lease.</summary>
     public static LeaseId None => default;

@@ -1,7 +1,7 @@
 namespace Paxtor.Coordination;
 
 /// <summary>The kind of an <see cref="Operation"/>.</summary>
-public enum OperationKind
+internal enum OperationKind
 {
     /// <summary>Reads one key or a range.</summary>
     Get = 1,
@@ -14,7 +14,7 @@ public enum OperationKind
 }
 
 /// <summary>The property by which a get sorts its results. The numeric values match etcd's.</summary>
-public enum SortTarget
+internal enum SortTarget
 {
     /// <summary>The key.</summary>
     Key = 0,
@@ -35,7 +35,7 @@ public enum SortTarget
 /// <summary>
 /// A get, put or delete within a <see cref="Transaction"/>. A get sees earlier writes of the same transaction.
 /// </summary>
-public readonly record struct Operation
+internal readonly record struct Operation
 {
     /// <summary>The kind of operation.</summary>
     public OperationKind Kind { get; private init; }

@@ -7,7 +7,7 @@ namespace Paxtor.Coordination;
 /// Use it only on the event loop.
 /// </summary>
 [OnLoop]
-public sealed class QuorumObservers
+internal sealed class QuorumObservers
 {
     private Registration[] registrations = [];
 

@@ -5,7 +5,7 @@ namespace Paxtor.Coordination;
 /// <summary>The base class for exceptions thrown by an <see cref="ICoordinationStore"/>.</summary>
 /// <param name="message">The error message.</param>
 /// <param name="innerException">The cause, if known.</param>
-public abstract class StoreException(string message, Exception? innerException = null)
+internal abstract class StoreException(string message, Exception? innerException = null)
     : Exception(Secrets.Redact(message), Secrets.SafeCause(innerException));
 
 /// <summary>
@@ -14,7 +14,7 @@ public abstract class StoreException(string message, Exception? innerException =
 /// </summary>
 /// <param name="message">The error message.</param>
 /// <param name="innerException">The cause, if known.</param>
-public sealed class NoQuorumException(string message, Exception? innerException = null)
+internal sealed class NoQuorumException(string message, Exception? innerException = null)
     : StoreException(message, innerException);
 
 /// <summary>
@@ -23,7 +23,7 @@ public sealed class NoQuorumException(string message, Exception? innerException 
 /// </summary>
 /// <param name="message">The error message.</param>
 /// <param name="innerException">The cause, if known.</param>
-public sealed class OutcomeUnknownException(string message, Exception? innerException = null)
+internal sealed class OutcomeUnknownException(string message, Exception? innerException = null)
     : StoreException(message, innerException);
 
 /// <summary>The exception with which a watch fails when the changes that it needs have been compacted.</summary>
@@ -32,7 +32,7 @@ public sealed class OutcomeUnknownException(string message, Exception? innerExce
 /// <remarks>
 /// The embedded engine retains up to 65,536 changes or 16 MiB, and the PostgreSQL engine 50,000 revisions.
 /// </remarks>
-public sealed class CompactedException(long requestedRevision, long compactedRevision)
+internal sealed class CompactedException(long requestedRevision, long compactedRevision)
     : StoreException(
         $"The watch needs the changes from revision {requestedRevision}, but those up to {compactedRevision} have been "
             + "compacted. Read the keys, and watch from the revision of the response plus one."
@@ -47,7 +47,7 @@ public sealed class CompactedException(long requestedRevision, long compactedRev
 
 /// <summary>The exception that is thrown when a lease has expired, was revoked, or was never granted.</summary>
 /// <param name="lease">The lease.</param>
-public sealed class LeaseNotFoundException(LeaseId lease)
+internal sealed class LeaseNotFoundException(LeaseId lease)
     : StoreException($"Lease {lease} does not exist. It has expired, was revoked, or was never granted.")
 {
     /// <summary>The lease.</summary>
@@ -56,7 +56,7 @@ public sealed class LeaseNotFoundException(LeaseId lease)
 
 /// <summary>The exception that is thrown when a lease with the requested id already exists.</summary>
 /// <param name="lease">The lease.</param>
-public sealed class LeaseExistsException(LeaseId lease) : StoreException($"Lease {lease} already exists.")
+internal sealed class LeaseExistsException(LeaseId lease) : StoreException($"Lease {lease} already exists.")
 {
     /// <summary>The lease.</summary>
     public LeaseId Lease => lease;
@@ -67,13 +67,13 @@ public sealed class LeaseExistsException(LeaseId lease) : StoreException($"Lease
 /// effect.
 /// </summary>
 /// <param name="message">The rule, or the limit and the value.</param>
-public class InvalidStoreRequestException(string message) : StoreException(message);
+internal class InvalidStoreRequestException(string message) : StoreException(message);
 
 /// <summary>
 /// The exception that is thrown when this node's credential does not permit a request. The request had no effect.
 /// </summary>
 /// <param name="message">A message that names the request and the role it requires.</param>
-public sealed class PermissionDeniedException(string message) : InvalidStoreRequestException(message)
+internal sealed class PermissionDeniedException(string message) : InvalidStoreRequestException(message)
 {
     /// <summary>Whether the credential itself sets the limit, so that no operator can lift it on the server.</summary>
     internal bool IsFinal { get; init; }

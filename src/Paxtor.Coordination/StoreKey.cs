@@ -7,7 +7,7 @@ namespace Paxtor.Coordination;
 /// A key in the store: a byte sequence, ordered lexicographically. Keys in requests must not be empty.
 /// </summary>
 [DebuggerDisplay("{ToString()}")]
-public readonly struct StoreKey : IEquatable<StoreKey>, IComparable<StoreKey>
+internal readonly struct StoreKey : IEquatable<StoreKey>, IComparable<StoreKey>
 {
     private readonly byte[]? bytes;
 

@@ -23,8 +23,8 @@ public sealed record StoreLimits
 
     /// <summary>The maximum size of an encoded response, in bytes. The default is 4 MiB.</summary>
     /// <remarks>
-    /// A read with a larger response is rejected; use <see cref="Operation.Limit"/> to read fewer keys. A transaction
-    /// that writes still takes effect, but throws <see cref="OutcomeUnknownException"/>.
+    /// A read with a larger response is rejected. A transaction that writes still takes effect, but the node does not
+    /// learn its outcome.
     /// </remarks>
     public int MaxResponseBytes { get; init; } = 4 << 20;
 

@@ -7,7 +7,7 @@ namespace Paxtor.Coordination;
 /// <remarks>
 /// An invalid request therefore fails immediately, even without a quorum, and in the same way on every engine.
 /// </remarks>
-public static class StoreRequestValidator
+internal static class StoreRequestValidator
 {
     private const int MaxPairwiseOperations = 16;
 

@@ -13,7 +13,7 @@ namespace Paxtor.Coordination;
 /// As in etcd, a branch must not put a key twice, or both put and delete it. etcd 3.4 misses this if the deleted range
 /// is unbounded, so engines check it with <see cref="StoreRequestValidator"/> before sending.
 /// </remarks>
-public sealed record Transaction(Compare[] Compares, Operation[] Then, Operation[] Else)
+internal sealed record Transaction(Compare[] Compares, Operation[] Then, Operation[] Else)
 {
     /// <summary>The activity under which the transaction is traced, or null. It does not affect the outcome.</summary>
     public Activity? Trace { get; init; }

@@ -1,7 +1,7 @@
 namespace Paxtor.Coordination;
 
 /// <summary>The kind of a <see cref="WatchEvent"/>. The numeric values match etcd's.</summary>
-public enum WatchEventKind
+internal enum WatchEventKind
 {
     /// <summary>The key was written.</summary>
     Put = 0,
@@ -16,4 +16,4 @@ public enum WatchEventKind
 /// For a put, the new state of the key. For a delete, only the key is set, with the revision of the deletion as its mod
 /// revision, as in etcd.
 /// </param>
-public readonly record struct WatchEvent(WatchEventKind Kind, KeyValue Item);
+internal readonly record struct WatchEvent(WatchEventKind Kind, KeyValue Item);

@@ -1,7 +1,7 @@
 namespace Paxtor.Coordination;
 
 /// <summary>Specifies the keys to watch and the revision to start from.</summary>
-public sealed record WatchRequest
+internal sealed record WatchRequest
 {
     /// <summary>Creates a watch request.</summary>
     /// <param name="range">The keys.</param>

@@ -4,7 +4,7 @@ namespace Paxtor.Coordination;
 /// <remarks>
 /// Standalone keys start with a zero byte, which keeps them outside the ranges of locks, virtual actors and sessions.
 /// </remarks>
-public static class WellKnownKeys
+internal static class WellKnownKeys
 {
     /// <summary>The key of the token base, which is added to a revision to form a fencing token.</summary>
     /// <remarks>

@@ -32,11 +32,11 @@ internal sealed class EtcdEngine : StoreEngine
 
     public override string Name => "etcd";
 
-    public override string Setting { get; }
+    internal override string Setting { get; }
 
-    public override void Check(string cluster) => Read(cluster, TimeSpan.Zero);
+    internal override void Check(string cluster) => Read(cluster, TimeSpan.Zero);
 
-    public override ICoordinationStore CreateStore(StoreEngineContext context)
+    internal override ICoordinationStore CreateStore(StoreEngineContext context)
     {
         ILogger logger = context.LoggerFactory.CreateLogger("Paxtor.Etcd");
         EtcdStore store = new(

@@ -83,7 +83,6 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
     /// <inheritdoc/>
     public IDisposable ObserveQuorum(Action<bool> observer)
     {
-        ArgumentNullException.ThrowIfNull(observer);
         Loop.AssertCurrent();
         return observers.Add(observer);
     }
@@ -91,7 +90,6 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
     /// <inheritdoc/>
     public async ValueTask<TransactionResult> CommitAsync(Transaction transaction)
     {
-        ArgumentNullException.ThrowIfNull(transaction);
         Loop.AssertCurrent();
         Check(StoreRequestValidator.Validate(transaction, Limits));
         if (NarrowedReads.AppliesTo(transaction))
@@ -192,8 +190,6 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
     /// <inheritdoc/>
     public IWatch Watch(WatchRequest request, IWatchObserver observer)
     {
-        ArgumentNullException.ThrowIfNull(request);
-        ArgumentNullException.ThrowIfNull(observer);
         Loop.AssertCurrent();
         return watches.Begin(request, observer);
     }

@@ -1,34 +1,8 @@
 namespace Paxtor.FSharp
 
 open System
-open System.ComponentModel
 open Microsoft.FSharp.Reflection
 open Paxtor
-
-/// <summary>
-/// Represents an option in a key. <c>Key.from</c> creates it; it is public because keys consist of public properties
-/// only.
-/// </summary>
-/// <param name="items">The option's value, or an empty array for <c>None</c>.</param>
-[<Sealed; EditorBrowsable(EditorBrowsableState.Never); PaxtorKey("fsharp.option")>]
-type OptionKey(items: obj[]) =
-    /// <summary>The option's value, or an empty array for <c>None</c>.</summary>
-    member _.Items = items
-
-/// <summary>Represents a union case in a key. <c>Key.from</c> creates it.</summary>
-/// <param name="name">The name that the union declares.</param>
-/// <param name="case">The name of the case.</param>
-/// <param name="fields">The fields of the case.</param>
-[<Sealed; EditorBrowsable(EditorBrowsableState.Never); PaxtorKey("fsharp.union")>]
-type UnionKey(name: string, case: string, fields: obj[]) =
-    /// <summary>The name that the union declares.</summary>
-    member _.Name = name
-
-    /// <summary>The name of the case.</summary>
-    member _.Case = case
-
-    /// <summary>The fields of the case.</summary>
-    member _.Fields = fields
 
 /// <summary>Creates keys for locks and virtual actors from F# values.</summary>
 [<RequireQualifiedAccess>]
@@ -56,7 +30,7 @@ module Key =
         if isOption declared then
             let case, fields = FSharpValue.GetUnionFields(value, declared)
             let inner = declared.GetGenericArguments()[0]
-            box (OptionKey(if case.GetFields().Length = 0 then [||] else [| plain inner fields[0] |]))
+            box (FSharpKeys.OptionKey(if case.GetFields().Length = 0 then [||] else [| plain inner fields[0] |]))
         elif isNull value || isSimple value then
             value
         else
@@ -85,7 +59,7 @@ module Key =
         | [| :? PaxtorKeyAttribute as named |] ->
             let plainField (field: Reflection.PropertyInfo) part = plain field.PropertyType part
             let parts = Array.map2 plainField (case.GetFields()) fields
-            box (UnionKey(named.Name, case.Name, parts))
+            box (FSharpKeys.UnionKey(named.Name, case.Name, parts))
         | _ ->
             let remedy = "Declare a stable name for it: [<PaxtorKey(\"name\")>] on the type."
             invalidArg "value" $"A value of the union {declaring} cannot be used as a key. {remedy}"

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Paxtor.Raft;
 
 /// <summary>
 /// The immutable membership of a Raft group. Voters form quorums; learners receive entries, but neither count in
 /// elections nor become leader.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RaftConfiguration : IEquatable<RaftConfiguration>
+internal sealed class RaftConfiguration : IEquatable<RaftConfiguration>
 {
     /// <summary>The maximum number of members, voters and learners together.</summary>
     public const int MaxMembers = 64;
@@ -25,7 +22,6 @@ public sealed class RaftConfiguration : IEquatable<RaftConfiguration>
         ReadOnlyMemory<byte> data = default
     )
     {
-        ArgumentNullException.ThrowIfNull(voters);
         Data = data;
         this.voters = Sorted(voters);
         this.learners = Sorted(learners ?? []);

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Paxtor.Raft;
 
 /// <summary>The kinds of log entries. The numeric values are part of the wire and disk formats.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum RaftEntryKind : byte
+internal enum RaftEntryKind : byte
 {
     /// <summary>An entry with the driver's payload: a batch of requests.</summary>
     Normal = 0,
@@ -25,8 +22,7 @@ public enum RaftEntryKind : byte
 /// <see cref="Data"/> is not copied, so it must not be modified while the Raft core or a <see cref="RaftOutput"/>
 /// references the entry.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct RaftEntry(ulong Index, ulong Term, RaftEntryKind Kind, ReadOnlyMemory<byte> Data)
+internal readonly record struct RaftEntry(ulong Index, ulong Term, RaftEntryKind Kind, ReadOnlyMemory<byte> Data)
 {
     /// <inheritdoc/>
     public override string ToString() => $"{Index}@{Term}{(Kind == RaftEntryKind.Normal ? "" : $" {Kind}")}";

@@ -1,9 +1,6 @@
-using System.ComponentModel;
-
 namespace Paxtor.Raft;
 
 /// <summary>A node's term and vote, which must survive a restart so that no term has two leaders.</summary>
 /// <param name="Term">The latest term that the node has seen.</param>
 /// <param name="Vote">The candidate that it voted for in that term; 0 if it has not voted.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct RaftHardState(ulong Term, ulong Vote);
+internal readonly record struct RaftHardState(ulong Term, ulong Vote);

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace Paxtor.Raft;
 
 /// <summary>
 /// The state that a node starts with: either recovered from disk, or just a configuration for a new group.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftInitialState
+internal sealed record RaftInitialState
 {
     /// <summary>The durable term and vote.</summary>
     public RaftHardState HardState { get; init; }

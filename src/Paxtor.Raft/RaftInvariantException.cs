@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Paxtor.Raft;
@@ -7,8 +6,7 @@ namespace Paxtor.Raft;
 /// The exception that is thrown when a bug, corrupt state or a misbehaving peer violates a Raft invariant. The node
 /// must stop to avoid further damage.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RaftInvariantException : InvalidOperationException
+internal sealed class RaftInvariantException : InvalidOperationException
 {
     /// <summary>Creates an exception with a default message.</summary>
     public RaftInvariantException() { }

@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using System.Text;
 
 namespace Paxtor.Raft;
 
 /// <summary>The kinds of message. The numeric values are part of the wire format.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum RaftMessageType : byte
+internal enum RaftMessageType : byte
 {
     /// <summary>Not a message.</summary>
     None = 0,
@@ -65,8 +63,7 @@ public enum RaftMessageType : byte
 /// A Raft protocol message. Fields that its type does not use are zero, and its entries are an immutable slice of the
 /// sender's log.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct RaftMessage
+internal readonly record struct RaftMessage
 {
     /// <summary>The type of the message.</summary>
     public RaftMessageType Type { get; init; }

@@ -3,7 +3,7 @@ using static Paxtor.Raft.RaftInvariantException;
 namespace Paxtor.Raft;
 
 // Roles, campaigns and votes (paper 5.2, 5.4.1; thesis 9.6).
-public sealed partial class RaftNode
+internal sealed partial class RaftNode
 {
     /// <summary>
     /// The candidate to which this node last granted a vote or pre-vote; see <see cref="FavoursAnother"/>.

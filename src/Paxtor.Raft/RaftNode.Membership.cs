@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using static Paxtor.Raft.RaftInvariantException;
 
 namespace Paxtor.Raft;
@@ -18,7 +17,7 @@ namespace Paxtor.Raft;
 //     votes, and refuses A, whose log is older. So no node leads.
 //  5. A voter comes or goes only when all voters that stay have the last configuration on disk. A, B and C, and C is
 //     away. B gives way to D, then A dies. C and D are a majority, but C has never heard of D.
-public sealed partial class RaftNode
+internal sealed partial class RaftNode
 {
     /// <summary>What was committed at the last sample, and one or two election timeouts ago.</summary>
     private ulong committedSample,
@@ -55,7 +54,6 @@ public sealed partial class RaftNode
     /// </param>
     public RaftMembershipStep NextStep(IReadOnlyCollection<ulong> goal, bool force = false)
     {
-        ArgumentNullException.ThrowIfNull(goal);
         if (goal.Count == 0)
             throw new ArgumentException("A group needs a voter.", nameof(goal));
         if (!CanChangeConfiguration)
@@ -188,8 +186,7 @@ public sealed partial class RaftNode
 }
 
 /// <summary>The kinds of step towards a set of voters.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum RaftMembershipAction
+internal enum RaftMembershipAction
 {
     /// <summary>The voters are those of the goal.</summary>
     None,
@@ -215,5 +212,4 @@ public enum RaftMembershipAction
 /// <param name="Member">
 /// The member that it concerns, or that it waits for; 0 if it waits for the commit of the last change.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct RaftMembershipStep(RaftMembershipAction Action, ulong Member);
+internal readonly record struct RaftMembershipStep(RaftMembershipAction Action, ulong Member);

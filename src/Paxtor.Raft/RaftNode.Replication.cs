@@ -3,7 +3,7 @@ using static Paxtor.Raft.RaftInvariantException;
 namespace Paxtor.Raft;
 
 // The leader: proposals, commits, reads, leadership transfer, and stepping down without a quorum.
-public sealed partial class RaftNode
+internal sealed partial class RaftNode
 {
     private FollowerProgress[] followers = [];
     private ulong firstIndexOfTerm;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using static Paxtor.Raft.RaftInvariantException;
 
 namespace Paxtor.Raft;
@@ -27,8 +26,7 @@ namespace Paxtor.Raft;
 /// committed entries; see <see cref="TakeOutput"/>. The same inputs and random seed give the same outputs. Not
 /// thread-safe.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed partial class RaftNode
+internal sealed partial class RaftNode
 {
     /// <summary>The approximate memory that an entry needs besides its data.</summary>
     private const int EntryOverheadBytes = 64;
@@ -64,9 +62,6 @@ public sealed partial class RaftNode
     /// <exception cref="RaftInvariantException">The durable state contradicts itself.</exception>
     public RaftNode(RaftOptions options, RaftInitialState initial, Random random)
     {
-        ArgumentNullException.ThrowIfNull(options);
-        ArgumentNullException.ThrowIfNull(initial);
-        ArgumentNullException.ThrowIfNull(random);
         options.Validate();
         this.options = options;
         this.random = random;
@@ -467,7 +462,6 @@ public sealed partial class RaftNode
     /// <returns>Whether there is any work.</returns>
     public bool TakeOutput(RaftOutput output)
     {
-        ArgumentNullException.ThrowIfNull(output);
         output.Clear();
         if (Role == RaftRole.Leader)
             SendAsLeader();

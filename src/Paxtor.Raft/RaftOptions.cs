@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Paxtor.Raft;
 
 /// <summary>Options for a <see cref="RaftNode"/>. Sizes are in bytes, and durations in driver ticks.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftOptions
+internal sealed record RaftOptions
 {
     /// <summary>The id of this node. Must be nonzero and never have been used by another node.</summary>
     public required ulong Id { get; init; }

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Runtime.InteropServices;
 
 namespace Paxtor.Raft;
@@ -15,8 +14,7 @@ namespace Paxtor.Raft;
 /// <item>complete the reads in <see cref="ReadStates"/>.</item>
 /// </list>
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RaftOutput
+internal sealed class RaftOutput
 {
     internal List<RaftMessage> MessageList = [];
     internal List<RaftReadState> ReadStateList = [];

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Paxtor.Raft;
 
 /// <summary>The replication state of a follower.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum RaftPeerState
+internal enum RaftPeerState
 {
     /// <summary>The leader does not know where the logs match. It sends one append at a time.</summary>
     Probe,
@@ -25,8 +22,7 @@ public enum RaftPeerState
 /// <param name="InflightBytes">The size of their data in bytes.</param>
 /// <param name="Active">Whether the leader has heard from it within the last election timeout.</param>
 /// <param name="IsLearner">Whether it is a learner.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct RaftPeerProgress(
+internal readonly record struct RaftPeerProgress(
     ulong Id,
     RaftPeerState State,
     ulong Match,

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Paxtor.Raft;
 
 /// <summary>
@@ -19,8 +17,7 @@ namespace Paxtor.Raft;
 /// Write the snapshot, the hard state and the entries, in that order, then sync once. Batches must be written in
 /// sequence, but one may start before the previous one is durable. A crash may lose the latest unreported batches.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct RaftPersistBatch(
+internal readonly record struct RaftPersistBatch(
     ulong Sequence,
     RaftHardState HardState,
     bool HardStateChanged,

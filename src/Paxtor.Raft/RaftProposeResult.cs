@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Paxtor.Raft;
 
 /// <summary>The result of a proposal. A rejected proposal is never in the log.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum RaftProposeResult
+internal enum RaftProposeResult
 {
     /// <summary>
     /// The entry was appended to the leader's log. If it commits, it appears in <see cref="RaftOutput.Committed"/>.

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Paxtor.Raft;
 
 /// <summary>The outcome of a <see cref="RaftNode.RequestReadIndex"/>.</summary>
@@ -10,12 +8,10 @@ namespace Paxtor.Raft;
 /// <param name="Confirmed">
 /// False if the node lost the leadership first. Nothing was read, and the request may be sent to another node.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct RaftReadState(ulong Context, ulong Index, bool Confirmed);
+internal readonly record struct RaftReadState(ulong Context, ulong Index, bool Confirmed);
 
 /// <summary>The result of <see cref="RaftNode.RequestReadIndex"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum RaftReadResult
+internal enum RaftReadResult
 {
     /// <summary>The request was accepted, and will produce exactly one <see cref="RaftReadState"/>.</summary>
     Accepted,

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Paxtor.Raft;
 
 /// <summary>The role of a node. A learner is a follower that never campaigns.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum RaftRole
+internal enum RaftRole
 {
     /// <summary>The node follows a leader, or waits for one.</summary>
     Follower,

@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Paxtor.Raft;
 
 /// <summary>
@@ -8,5 +6,4 @@ namespace Paxtor.Raft;
 /// <param name="Index">The last entry that the snapshot contains; 0 if it contains none.</param>
 /// <param name="Term">The term of that entry.</param>
 /// <param name="Configuration">The configuration as of that entry.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record RaftSnapshot(ulong Index, ulong Term, RaftConfiguration Configuration);
+internal sealed record RaftSnapshot(ulong Index, ulong Term, RaftConfiguration Configuration);

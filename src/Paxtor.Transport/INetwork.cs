@@ -1,5 +1,3 @@
-using System.ComponentModel;
-
 namespace Paxtor.Transport;
 
 /// <summary>Sends frames between a node and its peers, over one connection per pair of nodes.</summary>
@@ -8,8 +6,7 @@ namespace Paxtor.Transport;
 /// members on the node's event loop. <see cref="TcpNetwork"/> is the production implementation; the simulator has its
 /// own.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface INetwork
+internal interface INetwork
 {
     /// <summary>The name of this node, <c>name@host</c>.</summary>
     string LocalName { get; }

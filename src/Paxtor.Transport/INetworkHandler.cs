@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Paxtor.Foundation.Loop;
 
 namespace Paxtor.Transport;
@@ -8,8 +7,7 @@ namespace Paxtor.Transport;
 /// the network.
 /// </summary>
 [OnLoop]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface INetworkHandler
+internal interface INetworkHandler
 {
     /// <summary>Called when a peer has connected and both sides have authenticated.</summary>
     /// <param name="peer">The peer.</param>

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 
 namespace Paxtor.Transport;
@@ -7,8 +6,7 @@ namespace Paxtor.Transport;
 /// An <see cref="INetwork"/> that a node starts and disposes. <see cref="TcpNetwork"/> is the production
 /// implementation; test clusters use one without sockets.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public interface INodeNetwork : INetwork, IAsyncDisposable
+internal interface INodeNetwork : INetwork, IAsyncDisposable
 {
     /// <summary>The listening endpoint, or null if the network does not listen or has not started.</summary>
     IPEndPoint? LocalEndPoint { get; }

@@ -1,12 +1,10 @@
 using System.Buffers;
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 
 namespace Paxtor.Transport;
 
 /// <summary>Validates node names (<c>name@host</c>) and cluster names.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public static class NodeName
+internal static class NodeName
 {
     /// <summary>The maximum length of a cluster name, and of the part of a node name before the <c>@</c>.</summary>
     public const int MaxNameChars = 64;
@@ -50,9 +48,5 @@ public static class NodeName
 
     /// <summary>Returns the part of a node name after the <c>@</c>.</summary>
     /// <param name="name">A valid node name.</param>
-    public static string HostOf(string name)
-    {
-        ArgumentNullException.ThrowIfNull(name);
-        return name[(name.IndexOf('@') + 1)..];
-    }
+    public static string HostOf(string name) => name[(name.IndexOf('@') + 1)..];
 }

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace Paxtor.Transport;
 
 /// <summary>Describes a connected peer.</summary>
 /// <param name="Incarnation">A number that changes each time the peer starts.</param>
 /// <param name="MaxFrameBytes">The maximum size of a frame to the peer, in bytes. Both nodes limit it.</param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public readonly record struct PeerInfo(ulong Incarnation, int MaxFrameBytes)
+internal readonly record struct PeerInfo(ulong Incarnation, int MaxFrameBytes)
 {
     /// <summary>The permissions granted by the peer's certificates. Without TLS, the peer has full access.</summary>
     public PeerAccess Access { get; init; } = PeerAccess.Full;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Paxtor.Foundation.Text;
 
 namespace Paxtor.Transport;
@@ -7,8 +6,7 @@ namespace Paxtor.Transport;
 /// The exception that is thrown when the transport cannot start, or cannot use an endpoint or credential. The message
 /// explains the cause and how to fix it.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class TransportException : Exception
+internal sealed class TransportException : Exception
 {
     /// <summary>Creates an exception with a default message.</summary>
     public TransportException()

@@ -13,7 +13,7 @@ public sealed class StalledLoop : IDisposable
 
     private StalledLoop(SerialLoop loop) => this.loop = loop;
 
-    public static async Task<StalledLoop> StartAsync(SerialLoop loop)
+    internal static async Task<StalledLoop> StartAsync(SerialLoop loop)
     {
         // Only the caller that finds the loop idle runs it.
         await Wait.UntilAsync(() => loop.Push(new EmptyItem()));

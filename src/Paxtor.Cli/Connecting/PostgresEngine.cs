@@ -28,15 +28,15 @@ internal sealed class PostgresEngine : StoreEngine
 
     public override string Name => usual.Name;
 
-    public override string Setting => "--engine postgres";
+    internal override string Setting => "--engine postgres";
 
-    public override void Check(string cluster) => usual.Check(cluster);
+    internal override void Check(string cluster) => usual.Check(cluster);
 
     internal override bool ReusesKeys => usual.ReusesKeys;
 
     internal override long DefaultBacklogBytes => usual.DefaultBacklogBytes;
 
-    public override ICoordinationStore CreateStore(StoreEngineContext context)
+    internal override ICoordinationStore CreateStore(StoreEngineContext context)
     {
         EngineSettings settings = EngineSettings.Read(options, context.Cluster, context.RequestTimeout);
         return store = new PostgreSqlStore(

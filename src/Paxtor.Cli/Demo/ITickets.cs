@@ -2,7 +2,7 @@ namespace Paxtor.Cli.Demo;
 
 /// <summary>Gives tickets, each once.</summary>
 [ProcessContract("demo.tickets")]
-public interface ITickets
+internal interface ITickets
 {
     /// <summary>Returns the next ticket.</summary>
     ValueTask<Ticket> NextAsync();
@@ -14,4 +14,4 @@ public interface ITickets
 /// </summary>
 /// <param name="Token">The fencing token of the process.</param>
 /// <param name="Number">The number, from 1.</param>
-public sealed record Ticket(long Token, long Number);
+internal sealed record Ticket(long Token, long Number);

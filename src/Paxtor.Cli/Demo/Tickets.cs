@@ -4,7 +4,7 @@ namespace Paxtor.Cli.Demo;
 /// <param name="state">The count.</param>
 /// <param name="tenure">Its tenure of the name.</param>
 [Process("demo.tickets")]
-public sealed class Tickets(DurableState<TicketCount> state, NameTenure tenure) : ITickets, IProcessStart
+internal sealed class Tickets(DurableState<TicketCount> state, NameTenure tenure) : ITickets, IProcessStart
 {
     /// <summary>Its name.</summary>
     public static readonly LockKey Key = LockKey.Tuple("demo", "tickets");
@@ -28,4 +28,4 @@ public sealed class Tickets(DurableState<TicketCount> state, NameTenure tenure) 
 
 /// <summary>The state of <see cref="Tickets"/>.</summary>
 /// <param name="Given">The number of tickets that were given.</param>
-public sealed record TicketCount(long Given);
+internal sealed record TicketCount(long Given);

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Paxtor.Foundation.Time;
 
 namespace Paxtor.Foundation.Loop;
@@ -12,8 +11,7 @@ namespace Paxtor.Foundation.Loop;
 /// and a virtual clock. There is no synchronization context; async methods stay on the loop by awaiting a
 /// <see cref="LoopCompletion{T}"/>.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract class EventLoop
+internal abstract class EventLoop
 {
     /// <summary>
     /// The node's clock. Where the platform supports it, timestamps keep advancing while the machine is suspended.

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Threading.Tasks.Sources;
 
 namespace Paxtor.Foundation.Loop;
@@ -9,8 +8,7 @@ namespace Paxtor.Foundation.Loop;
 /// </summary>
 /// <typeparam name="T">The type of the result.</typeparam>
 [OnLoop]
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class LoopCompletion<T> : LoopItem, IValueTaskSource<T>, IValueTaskSource
+internal sealed class LoopCompletion<T> : LoopItem, IValueTaskSource<T>, IValueTaskSource
 {
     private readonly EventLoop loop;
     private T? result;
@@ -47,7 +45,6 @@ public sealed class LoopCompletion<T> : LoopItem, IValueTaskSource<T>, IValueTas
     /// <returns>Whether this call completed it.</returns>
     public bool TrySetException(Exception exception)
     {
-        ArgumentNullException.ThrowIfNull(exception);
         loop.AssertCurrent();
         if (completed)
             return false;

@@ -1,12 +1,9 @@
-using System.ComponentModel;
-
 namespace Paxtor.Foundation.Loop;
 
 /// <summary>
 /// A work item for an <see cref="EventLoop"/>. The queue is an intrusive list, so posting does not allocate.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract class LoopItem
+internal abstract class LoopItem
 {
     /// <summary>The next item in the queue. Only the loop uses it.</summary>
     internal LoopItem? Next;

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Paxtor.Foundation.Loop;
 
 /// <summary>A one-shot timer of an <see cref="EventLoop"/>. Use it only on that loop.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract class LoopTimer : IDisposable
+internal abstract class LoopTimer : IDisposable
 {
     /// <summary>Arms the timer, replacing any previous due time.</summary>
     /// <param name="dueTime">

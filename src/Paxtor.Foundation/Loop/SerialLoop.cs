@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Paxtor.Foundation.Pool;
 
 namespace Paxtor.Foundation.Loop;
@@ -8,8 +7,7 @@ namespace Paxtor.Foundation.Loop;
 /// An idle loop is run inline by the caller of <see cref="PostInline"/> or by the thread that polls its sockets. A
 /// separate thread fires its timers, and runs it during thread pool starvation.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class SerialLoop : EventLoop, IDisposable
+internal sealed class SerialLoop : EventLoop, IDisposable
 {
     /// <summary>
     /// The maximum number of turns before the loop returns its thread to the pool, so that other work can run.
@@ -48,8 +46,6 @@ public sealed class SerialLoop : EventLoop, IDisposable
     /// <param name="onFatal">Called once, if an item throws. The loop runs nothing after that.</param>
     public SerialLoop(TimeProvider time, int seed, Action<Exception> onFatal)
     {
-        ArgumentNullException.ThrowIfNull(time);
-        ArgumentNullException.ThrowIfNull(onFatal);
         this.time = time;
         random = new Random(seed);
         this.onFatal = onFatal;
@@ -76,7 +72,6 @@ public sealed class SerialLoop : EventLoop, IDisposable
     /// <inheritdoc/>
     public override void Post(LoopItem item)
     {
-        ArgumentNullException.ThrowIfNull(item);
         if (Push(item))
             turns.Schedule();
     }
@@ -84,7 +79,6 @@ public sealed class SerialLoop : EventLoop, IDisposable
     /// <inheritdoc/>
     public override void PostInline(LoopItem item)
     {
-        ArgumentNullException.ThrowIfNull(item);
         if (!Push(item))
             return;
         // A fake clock fires timers on the thread of a test. Under its context or scheduler, .NET runs no continuation
@@ -97,11 +91,7 @@ public sealed class SerialLoop : EventLoop, IDisposable
     }
 
     /// <inheritdoc/>
-    public override LoopTimer CreateTimer(Action<object?> callback, object? state)
-    {
-        ArgumentNullException.ThrowIfNull(callback);
-        return timers.Create(callback, state);
-    }
+    public override LoopTimer CreateTimer(Action<object?> callback, object? state) => timers.Create(callback, state);
 
     /// <inheritdoc/>
     public override void AtEndOfTurn(Action hook)

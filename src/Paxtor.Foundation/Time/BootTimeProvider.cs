@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Foundation.Time;
@@ -10,8 +9,7 @@ namespace Paxtor.Foundation.Time;
 /// <para>Timestamps come from <c>CLOCK_BOOTTIME</c> on Linux, <c>CLOCK_MONOTONIC_RAW</c> on macOS, and elsewhere from
 /// .NET's default clock, which includes suspended time on Windows. Wall-clock time and timers are the system's.</para>
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class BootTimeProvider : TimeProvider
+internal sealed class BootTimeProvider : TimeProvider
 {
     private const int LinuxBootTime = 7;
     private const int MacMonotonicRaw = 4;

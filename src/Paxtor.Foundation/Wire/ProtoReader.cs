@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using System.ComponentModel;
 using System.Text;
 
 namespace Paxtor.Foundation.Wire;
@@ -8,8 +7,7 @@ namespace Paxtor.Foundation.Wire;
 /// Reads a protobuf message from a span, field by field. It is safe for untrusted input: it checks every length, and
 /// throws only <see cref="WireFormatException"/>.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public ref struct ProtoReader
+internal ref struct ProtoReader
 {
     private readonly ReadOnlySpan<byte> data;
     private int position;

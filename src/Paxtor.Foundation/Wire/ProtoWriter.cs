@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Binary;
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Numerics;
 using System.Runtime.CompilerServices;
@@ -14,8 +13,7 @@ namespace Paxtor.Foundation.Wire;
 /// its length, so it need not be measured first. A message under 128 bytes is then moved so that its length takes one
 /// byte; a longer one keeps a padded varint, which protobuf allows.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ProtoWriter : IBufferWriter<byte>
+internal sealed class ProtoWriter : IBufferWriter<byte>
 {
     private const int LengthBytes = 5;
 

@@ -1,13 +1,10 @@
-using System.ComponentModel;
-
 namespace Paxtor.Foundation.Wire;
 
 /// <summary>
 /// The exception that is thrown when a message is malformed because it is corrupt, malicious or from an incompatible
 /// version.
 /// </summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class WireFormatException : Exception
+internal sealed class WireFormatException : Exception
 {
     /// <summary>Creates an exception with a default message.</summary>
     public WireFormatException()

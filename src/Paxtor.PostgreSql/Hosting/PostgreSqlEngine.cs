@@ -15,7 +15,7 @@ internal sealed class PostgreSqlEngine(EngineSources sources, Func<bool> isDevel
 
     public override string Name => "PostgreSQL";
 
-    public override string Setting => sources.Path;
+    internal override string Setting => sources.Path;
 
     internal override bool IsExclusive => true;
 
@@ -27,9 +27,9 @@ internal sealed class PostgreSqlEngine(EngineSources sources, Func<bool> isDevel
 
     internal override string ServersSetting => "the connection string";
 
-    public override void Check(string cluster) => sources.Read().ReadPassword();
+    internal override void Check(string cluster) => sources.Read().ReadPassword();
 
-    public override ICoordinationStore CreateStore(StoreEngineContext context)
+    internal override ICoordinationStore CreateStore(StoreEngineContext context)
     {
         // A developer's tests recreate the database at any time, also without UsePaxtorPostgreSql.
         if (isDevelopment())

@@ -109,7 +109,6 @@ internal sealed class PostgreSqlStore : ICoordinationStore, IStoreStatus, IStore
     /// <inheritdoc/>
     public IDisposable ObserveQuorum(Action<bool> observer)
     {
-        ArgumentNullException.ThrowIfNull(observer);
         Loop.AssertCurrent();
         return health.Observers.Add(observer);
     }
@@ -117,7 +116,6 @@ internal sealed class PostgreSqlStore : ICoordinationStore, IStoreStatus, IStore
     /// <inheritdoc/>
     public ValueTask<TransactionResult> CommitAsync(Transaction transaction)
     {
-        ArgumentNullException.ThrowIfNull(transaction);
         Loop.AssertCurrent();
         string? refusal = StoreRequestValidator.Validate(transaction, Limits);
         if (refusal is not null)
@@ -140,8 +138,6 @@ internal sealed class PostgreSqlStore : ICoordinationStore, IStoreStatus, IStore
     /// <inheritdoc/>
     public IWatch Watch(WatchRequest request, IWatchObserver observer)
     {
-        ArgumentNullException.ThrowIfNull(request);
-        ArgumentNullException.ThrowIfNull(observer);
         Loop.AssertCurrent();
         return poller.Watch(request, observer);
     }

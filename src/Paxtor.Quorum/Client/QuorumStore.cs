@@ -168,7 +168,6 @@ internal sealed partial class QuorumStore : ICoordinationStore, IStoreStatus, IN
     /// <inheritdoc/>
     public IDisposable ObserveQuorum(Action<bool> observer)
     {
-        ArgumentNullException.ThrowIfNull(observer);
         Loop.AssertCurrent();
         return observers.Add(observer);
     }
@@ -176,7 +175,6 @@ internal sealed partial class QuorumStore : ICoordinationStore, IStoreStatus, IN
     /// <inheritdoc/>
     public ValueTask<TransactionResult> CommitAsync(Transaction transaction)
     {
-        ArgumentNullException.ThrowIfNull(transaction);
         CallKind kind = transaction.IsReadOnly ? CallKind.Read : CallKind.Write;
         return Submit(
             kind,
@@ -266,8 +264,6 @@ internal sealed partial class QuorumStore : ICoordinationStore, IStoreStatus, IN
     /// <inheritdoc/>
     public IWatch Watch(WatchRequest request, IWatchObserver observer)
     {
-        ArgumentNullException.ThrowIfNull(request);
-        ArgumentNullException.ThrowIfNull(observer);
         Loop.AssertCurrent();
         StoreWatch watch = watches.Begin(request, observer);
         SchedulePump(Loop.Time.GetTimestamp());

@@ -4,7 +4,7 @@ namespace Paxtor.Quorum.Storage;
 /// The exception that is thrown when a voter's durable data is corrupt or missing. The data is left unchanged, and the
 /// voter must not use it.
 /// </summary>
-public sealed class StorageDamagedException : StorageException
+internal sealed class StorageDamagedException : StorageException
 {
     /// <summary>Creates an exception with a default message.</summary>
     public StorageDamagedException() { }

@@ -6,7 +6,7 @@ namespace Paxtor.Quorum.Storage;
 /// The exception that is thrown when a voter's data directory cannot be used. The message explains the cause and how to
 /// fix it.
 /// </summary>
-public class StorageException : Exception
+internal class StorageException : Exception
 {
     /// <summary>Creates an exception with a default message.</summary>
     public StorageException() { }

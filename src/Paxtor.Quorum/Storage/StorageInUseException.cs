@@ -1,7 +1,7 @@
 namespace Paxtor.Quorum.Storage;
 
 /// <summary>The exception that is thrown when the data directory is in use by another process.</summary>
-public sealed class StorageInUseException : StorageException
+internal sealed class StorageInUseException : StorageException
 {
     /// <summary>Creates an exception with a default message.</summary>
     public StorageInUseException() { }

@@ -4,7 +4,7 @@ namespace Paxtor.Quorum.Storage;
 /// The exception that is thrown when the data directory belongs to another node or cluster, or was created for a
 /// different set of voters.
 /// </summary>
-public sealed class StorageMismatchException : StorageException
+internal sealed class StorageMismatchException : StorageException
 {
     /// <summary>Creates an exception with a default message.</summary>
     public StorageMismatchException() { }

@@ -549,7 +549,6 @@ internal sealed class QuorumVoter : INetworkHandler
     /// <param name="done">Called on the loop when it has stopped, after an election time-out or earlier.</param>
     public void Leave(Action done)
     {
-        ArgumentNullException.ThrowIfNull(done);
         if (stopped)
         {
             loop.Post(static d => d(), done);

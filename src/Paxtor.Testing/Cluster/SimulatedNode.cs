@@ -186,7 +186,7 @@ public sealed class SimulatedNode
     }
 
     /// <summary>
-    /// Pauses the node. Afterwards it continues without noticing the pause. See <see cref="SimulatedLoop.Pause"/>.
+    /// Pauses the node, as a long garbage collection or SIGSTOP would. Afterwards it continues without noticing.
     /// </summary>
     /// <param name="span">The duration of the pause, measured by <see cref="Simulation.Now"/>.</param>
     public void Pause(TimeSpan span) => Loop?.Pause(span);

@@ -11,15 +11,15 @@ internal sealed class TestEngine(TestCluster cluster, string setting) : StoreEng
 {
     public override string Name => "test cluster";
 
-    public override string Setting => setting;
+    internal override string Setting => setting;
 
     internal override TimeProvider Time => cluster.Time;
 
     internal override ulong StoreId => (uint)cluster.GetHashCode();
 
-    public override void Check(string clusterName) => cluster.Check(clusterName);
+    internal override void Check(string clusterName) => cluster.Check(clusterName);
 
-    public override ICoordinationStore CreateStore(StoreEngineContext context) => cluster.CreateStore(context);
+    internal override ICoordinationStore CreateStore(StoreEngineContext context) => cluster.CreateStore(context);
 
     internal override INodeNetwork CreateNetwork(string name, long incarnation, SerialLoop loop) =>
         cluster.CreateNetwork(name, incarnation, loop);

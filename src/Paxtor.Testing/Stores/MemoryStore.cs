@@ -14,7 +14,7 @@ namespace Paxtor.Testing.Stores;
 /// loop. A request is executed and completed in a later work item, never inside the call.
 /// </remarks>
 [OnLoop]
-public sealed class MemoryStore : ICoordinationStore
+internal sealed class MemoryStore : ICoordinationStore
 {
     private readonly MemoryEngine engine;
     private readonly QuorumObservers observers = new();
@@ -102,7 +102,6 @@ public sealed class MemoryStore : ICoordinationStore
     /// <inheritdoc/>
     public IDisposable ObserveQuorum(Action<bool> observer)
     {
-        ArgumentNullException.ThrowIfNull(observer);
         Loop.AssertCurrent();
         return observers.Add(observer);
     }
@@ -110,7 +109,6 @@ public sealed class MemoryStore : ICoordinationStore
     /// <inheritdoc/>
     public ValueTask<TransactionResult> CommitAsync(Transaction transaction)
     {
-        ArgumentNullException.ThrowIfNull(transaction);
         ProtoWriter writer = new();
         StoreCodec.WriteTransaction(writer, transaction);
         return Send(writer, StoreCodec.ReadTransactionResult, transaction.IsReadOnly ? null : TakeFault(transaction));
@@ -143,8 +141,6 @@ public sealed class MemoryStore : ICoordinationStore
     /// <inheritdoc/>
     public IWatch Watch(WatchRequest request, IWatchObserver observer)
     {
-        ArgumentNullException.ThrowIfNull(request);
-        ArgumentNullException.ThrowIfNull(observer);
         AssertUsable();
         MemoryWatch watch = new(this, engine.Machine.Watches, request, observer);
         watches.Add(watch);

@@ -1,7 +1,7 @@
 namespace Paxtor.Testing.Stores;
 
 /// <summary>A fault that <see cref="MemoryStore.FailNext"/> injects into a write request.</summary>
-public enum StoreFault
+internal enum StoreFault
 {
     /// <summary>The request is rejected for lack of a quorum. Nothing has changed, and the caller knows it.</summary>
     Refused,

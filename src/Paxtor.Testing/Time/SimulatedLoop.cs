@@ -8,7 +8,7 @@ namespace Paxtor.Testing;
 /// Work items run in turns, each at one instant of virtual time and usually a few microseconds apart. While the loop is
 /// paused, its items wait and time passes. After a crash, none of them runs.
 /// </remarks>
-public sealed class SimulatedLoop : EventLoop
+internal sealed class SimulatedLoop : EventLoop
 {
     /// <summary>
     /// The end of the list of queued items. Because of it, an item's link is null only when the item is not queued.
@@ -99,7 +99,6 @@ public sealed class SimulatedLoop : EventLoop
     /// <inheritdoc/>
     public override void Post(LoopItem item)
     {
-        ArgumentNullException.ThrowIfNull(item);
         if (!simulation.IsSimulationThread("A loop's Post"))
             throw new InvalidOperationException("A simulated loop got a post from a foreign thread.");
         if (item.Next is not null)
@@ -118,11 +117,7 @@ public sealed class SimulatedLoop : EventLoop
     }
 
     /// <inheritdoc/>
-    public override LoopTimer CreateTimer(Action<object?> callback, object? state)
-    {
-        ArgumentNullException.ThrowIfNull(callback);
-        return timers.Create(callback, state);
-    }
+    public override LoopTimer CreateTimer(Action<object?> callback, object? state) => timers.Create(callback, state);
 
     /// <inheritdoc/>
     public override void AtEndOfTurn(Action hook)
@@ -174,7 +169,6 @@ public sealed class SimulatedLoop : EventLoop
     /// <param name="action">The code.</param>
     public void RunNow(Action action)
     {
-        ArgumentNullException.ThrowIfNull(action);
         simulation.AssertThread();
         if (running)
             throw new SimulationException("A loop does not run inside itself.");

@@ -64,7 +64,7 @@ public sealed class Simulation
 
     /// <summary>Creates an event loop for a node, with its own clock.</summary>
     /// <param name="name">The name, for traces.</param>
-    public SimulatedLoop CreateLoop(string name)
+    internal SimulatedLoop CreateLoop(string name)
     {
         AssertThread();
         var loop = new SimulatedLoop(this, loops.Count, name, random.Next());

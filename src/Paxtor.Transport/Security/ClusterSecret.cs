@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Buffers.Text;
-using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Cryptography;
 
@@ -17,8 +16,7 @@ namespace Paxtor.Transport;
 /// <para>The checksum detects corruption. It also rules out passwords, which an attacker who observes a handshake could
 /// guess offline.</para>
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class ClusterSecret
+internal sealed class ClusterSecret
 {
     private const string Prefix = "pxs1_";
     private const string RolePrefix = "pxr1_";
@@ -78,7 +76,6 @@ public sealed class ClusterSecret
     /// <remarks>A role credential cannot be revoked individually; rotate the secret instead.</remarks>
     public ClusterSecret Derive(PeerAccess access, TimeProvider? time = null)
     {
-        ArgumentNullException.ThrowIfNull(access);
         if (!Enum.IsDefined(access.Role))
             throw new ArgumentException(
                 $"{access.Role} is not a role. Use Viewer, Member or Operator.",
@@ -117,7 +114,6 @@ public sealed class ClusterSecret
     /// </exception>
     public static IReadOnlyList<ClusterSecret> ParseAll(string text)
     {
-        ArgumentNullException.ThrowIfNull(text);
         List<ClusterSecret> secrets = [];
         string[] lines = text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         if (lines.Length > MaxSecrets)

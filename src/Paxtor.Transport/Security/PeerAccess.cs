@@ -1,11 +1,9 @@
-using System.ComponentModel;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Paxtor.Transport;
 
 /// <summary>The role that a node's credential grants it in the cluster.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum AccessRole
+internal enum AccessRole
 {
     /// <summary>Has read-only access to the cluster's status, locks, actors, states and queued jobs.</summary>
     Viewer = 1,
@@ -31,8 +29,7 @@ public enum AccessRole
 /// Restricts the node to modifying locks, virtual actors and states whose key is a string with one of these prefixes.
 /// Null allows all keys.
 /// </param>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record PeerAccess(AccessRole Role, IReadOnlyList<string>? KeyPrefixes = null)
+internal sealed record PeerAccess(AccessRole Role, IReadOnlyList<string>? KeyPrefixes = null)
 {
     internal const string RoleUri = "paxtor-role:";
     internal const string KeysUri = "paxtor-keys:";

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -9,8 +8,7 @@ namespace Paxtor.Transport;
 /// A set of revoked certificates, loaded from a PEM file with one or more CRLs (RFC 5280, section 5).
 /// </summary>
 /// <remarks>The file is trusted, so CRL signatures and dates are not checked. This class is thread-safe.</remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RevocationList
+internal sealed class RevocationList
 {
     private const string Label = "X509 CRL";
 

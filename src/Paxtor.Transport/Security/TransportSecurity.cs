@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -18,8 +17,7 @@ namespace Paxtor.Transport;
 /// itself, and the node closes the connection before sending data if it is a weak one. Windows also stores the node's
 /// private key in the user profile, which must be loaded.</para>
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public abstract class TransportSecurity : IDisposable
+internal abstract class TransportSecurity : IDisposable
 {
     private protected TransportSecurity() { }
 
@@ -66,11 +64,7 @@ public abstract class TransportSecurity : IDisposable
     /// allowed.
     /// </summary>
     /// <param name="secret">The shared secret. Must not be a role credential.</param>
-    public static TransportSecurity FromLoopbackSecret(ClusterSecret secret)
-    {
-        ArgumentNullException.ThrowIfNull(secret);
-        return new LoopbackSecurity(secret);
-    }
+    public static TransportSecurity FromLoopbackSecret(ClusterSecret secret) => new LoopbackSecurity(secret);
 
     /// <summary>
     /// Uses mutual TLS with several secrets, for secret rotation. Two nodes use the newest secret that they share.
@@ -78,7 +72,6 @@ public abstract class TransportSecurity : IDisposable
     /// <param name="secrets">The secrets, the newest last; see <see cref="ClusterSecret.ParseAll"/>.</param>
     public static TransportSecurity FromSecrets(IReadOnlyList<ClusterSecret> secrets)
     {
-        ArgumentNullException.ThrowIfNull(secrets);
         ArgumentOutOfRangeException.ThrowIfZero(secrets.Count);
         return new SecretSecurity(secrets);
     }
@@ -106,12 +99,7 @@ public abstract class TransportSecurity : IDisposable
         X509Certificate2 certificate,
         X509Certificate2Collection authorities,
         RevocationList? revoked = null
-    )
-    {
-        ArgumentNullException.ThrowIfNull(certificate);
-        ArgumentNullException.ThrowIfNull(authorities);
-        return new CertificateSecurity(certificate, authorities, revoked);
-    }
+    ) => new CertificateSecurity(certificate, authorities, revoked);
 
     /// <summary>Validates an endpoint without opening it. Without TLS, it must be a loopback address.</summary>
     /// <param name="endpoint">The endpoint to listen on or to dial, <c>host:port</c>.</param>

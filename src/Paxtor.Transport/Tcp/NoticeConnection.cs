@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net.Sockets;
 
 namespace Paxtor.Transport;
@@ -12,8 +11,7 @@ namespace Paxtor.Transport;
 /// all preceding bytes. It reads only to detect that the connection has closed. All incoming data has been consumed;
 /// otherwise, closing the socket would reset the connection and could lose the notice. This class is thread-safe.
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class NoticeConnection : IDisposable
+internal sealed class NoticeConnection : IDisposable
 {
     private readonly Socket socket;
     private readonly Stream stream;

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Net;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
@@ -14,8 +13,7 @@ namespace Paxtor.Transport;
 /// <para>Connecting and authenticating run on the thread pool, and everything else on the node's event loop. The
 /// handler reads frames directly from the receive buffer, without copying or allocating.</para>
 /// </remarks>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class TcpNetwork : INodeNetwork
+internal sealed class TcpNetwork : INodeNetwork
 {
     private readonly EventLoop loop;
     private readonly TcpNetworkOptions options;
@@ -38,9 +36,6 @@ public sealed class TcpNetwork : INodeNetwork
     /// <exception cref="TransportException">A setting is invalid. The message names it.</exception>
     public TcpNetwork(EventLoop loop, TcpNetworkOptions options, ILogger logger)
     {
-        ArgumentNullException.ThrowIfNull(loop);
-        ArgumentNullException.ThrowIfNull(options);
-        ArgumentNullException.ThrowIfNull(logger);
         options.Validate();
         TransportMetrics.Publish();
         this.loop = loop;
@@ -87,7 +82,6 @@ public sealed class TcpNetwork : INodeNetwork
     /// <exception cref="TransportException">The port is in use, or this machine does not have the address.</exception>
     public void Start(INetworkHandler handler)
     {
-        ArgumentNullException.ThrowIfNull(handler);
         ObjectDisposedException.ThrowIf(Volatile.Read(ref disposed) != 0, this);
         if (Interlocked.Exchange(ref started, 1) != 0)
             throw new InvalidOperationException("The network has already been started.");
@@ -120,7 +114,6 @@ public sealed class TcpNetwork : INodeNetwork
     /// </remarks>
     public void Use(TransportSecurity security)
     {
-        ArgumentNullException.ThrowIfNull(security);
         if (security.GetType() != options.Security.GetType())
             throw new ArgumentException("A running node cannot change the kind of its credentials.", nameof(security));
         identities.Replace(IdentitiesOf(security));
@@ -177,7 +170,6 @@ public sealed class TcpNetwork : INodeNetwork
         CancellationToken cancellationToken
     )
     {
-        ArgumentNullException.ThrowIfNull(notice);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(notice.Length, FrameFormat.MaxHandshakeBytes / 2);
         Endpoint[] endpoints = [.. endpoint.Split(',').Select(each => ParseDialable(name, each))];
         for (int i = 0; ; i++)

@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Paxtor.Transport;
 
 /// <summary>Options for a <see cref="TcpNetwork"/>.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record TcpNetworkOptions
+internal sealed record TcpNetworkOptions
 {
     /// <summary>The name of this node, <c>name@host</c>; see <see cref="NodeName.IsValid"/>.</summary>
     public required string LocalName { get; init; }

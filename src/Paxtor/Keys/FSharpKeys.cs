@@ -63,4 +63,16 @@ internal static class FSharpKeys
 
     private static bool Is(Type type, string open) =>
         type.IsGenericType && type.GetGenericTypeDefinition().FullName == open;
+
+    /// <summary>An option in a key. F# cannot give an internal type the public properties that a key needs.</summary>
+    /// <param name="Items">The option's value, or an empty array for <c>None</c>.</param>
+    [PaxtorKey(Option)]
+    public sealed record OptionKey(object?[] Items);
+
+    /// <summary>A union case in a key.</summary>
+    /// <param name="Name">The name that the union declares.</param>
+    /// <param name="Case">The name of the case.</param>
+    /// <param name="Fields">The fields of the case.</param>
+    [PaxtorKey(Union)]
+    public sealed record UnionKey(string Name, string Case, object?[] Fields);
 }

@@ -39,7 +39,7 @@ internal sealed partial class EmbeddedEngine(
 
     public override string Name => "embedded";
 
-    public override string Setting => "Paxtor:Quorum";
+    internal override string Setting => "Paxtor:Quorum";
 
     internal override bool IsExternal => false;
 
@@ -151,7 +151,7 @@ internal sealed partial class EmbeddedEngine(
         );
     }
 
-    public override ICoordinationStore CreateStore(StoreEngineContext context) =>
+    internal override ICoordinationStore CreateStore(StoreEngineContext context) =>
         CreateStore(context.Loop, context.Node!.Network);
 
     /// <summary>

@@ -8,9 +8,7 @@ using Paxtor.Transport;
 
 namespace Paxtor;
 
-/// <summary>
-/// The base class for engines, which provide a cluster's store. The default engine is the embedded quorum.
-/// </summary>
+/// <summary>An engine, which provides a cluster's store. The default engine is the embedded quorum.</summary>
 /// <remarks>
 /// <c>UsePostgreSql</c> from <c>Paxtor.PostgreSql</c> and <c>UseEtcd</c> from <c>Paxtor.Etcd</c> select an external
 /// store, which all nodes use as clients.
@@ -20,11 +18,13 @@ public abstract class StoreEngine
     /// <summary>The backlog of a job queue that suits a store which keeps its keys in memory.</summary>
     internal const long MemoryBacklogBytes = 128L << 20;
 
+    private protected StoreEngine() { }
+
     /// <summary>The name of the engine, such as <c>etcd</c>.</summary>
     public abstract string Name { get; }
 
     /// <summary>The configuration section or the call that selected the engine. Used in error messages.</summary>
-    public abstract string Setting { get; }
+    internal abstract string Setting { get; }
 
     /// <summary>
     /// Validates the engine's settings along with those of the node. The default implementation does nothing.
@@ -33,7 +33,7 @@ public abstract class StoreEngine
     /// <exception cref="PaxtorConfigurationException">
     /// An engine setting is invalid. The message names it and says what to do.
     /// </exception>
-    public virtual void Check(string cluster) { }
+    internal virtual void Check(string cluster) { }
 
     /// <summary>Creates a node's store.</summary>
     /// <param name="context">The node's loop, cluster and loggers.</param>
@@ -42,7 +42,7 @@ public abstract class StoreEngine
     /// It is called once per node, on the node's event loop, so it must not block. The node also disposes the store on
     /// that loop.
     /// </remarks>
-    public abstract ICoordinationStore CreateStore(StoreEngineContext context);
+    internal abstract ICoordinationStore CreateStore(StoreEngineContext context);
 
     /// <summary>Delays the end of a node's start while it cleans up after nodes that have crashed.</summary>
     /// <exception cref="PaxtorConfigurationException">The node cannot use the store until that is set up.</exception>
@@ -145,7 +145,7 @@ public abstract class StoreEngine
 /// <param name="Cluster">The name of the cluster. Nodes of different clusters must not see each other's keys.</param>
 /// <param name="RequestTimeout">The timeout of one store request.</param>
 /// <param name="LoggerFactory">Creates the engine's loggers.</param>
-public sealed record StoreEngineContext(
+internal sealed record StoreEngineContext(
     EventLoop Loop,
     string Cluster,
     TimeSpan RequestTimeout,
@@ -153,5 +153,5 @@ public sealed record StoreEngineContext(
 )
 {
     /// <summary>The node, for the embedded engine and test clusters.</summary>
-    internal NodeRuntime? Node { get; init; }
+    public NodeRuntime? Node { get; init; }
 }

@@ -8,7 +8,7 @@ namespace Paxtor;
 /// messages.
 /// </remarks>
 /// <param name="locks">The locks.</param>
-public sealed class LockRegistry(ILocks locks) : IProcessRegistry
+internal sealed class LockRegistry(ILocks locks) : IProcessRegistry
 {
     /// <inheritdoc/>
     public async ValueTask<Pid?> WhereIsAsync(object key, CancellationToken cancellationToken = default) =>

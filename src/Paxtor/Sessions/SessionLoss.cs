@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Paxtor;
 
 /// <summary>Specifies why a node lost its session.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum SessionLoss
+internal enum SessionLoss
 {
     /// <summary>The session could not be renewed in time.</summary>
     Expired,

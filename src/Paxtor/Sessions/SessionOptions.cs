@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Paxtor;
 
 /// <summary>Options for a node's session: the lease to which all its locks and virtual actors are attached.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record SessionOptions
+internal sealed record SessionOptions
 {
     /// <summary>The session TTL, in whole seconds from 2 s to 1 h. The default is 10 s.</summary>
     /// <remarks>

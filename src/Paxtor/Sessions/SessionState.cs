@@ -1,10 +1,7 @@
-using System.ComponentModel;
-
 namespace Paxtor;
 
 /// <summary>The state of a node's session.</summary>
-[EditorBrowsable(EditorBrowsableState.Never)]
-public enum SessionState
+internal enum SessionState
 {
     /// <summary>The node is trying to open a session, and owns no locks or virtual actors.</summary>
     Establishing,

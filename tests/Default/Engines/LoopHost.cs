@@ -20,13 +20,13 @@ public class LoopHost : IAsyncDisposable
             failure.TrySetResult(e)
         );
 
-    public SerialLoop Loop { get; }
+    internal SerialLoop Loop { get; }
 
     /// <summary>Completes when the loop fails.</summary>
     public Task<Exception> Failure => failure.Task;
 
     /// <summary>Lets a store be disposed with the loop.</summary>
-    public T Own<T>(T store)
+    internal T Own<T>(T store)
         where T : ICoordinationStore
     {
         stores.Push(store);
@@ -57,7 +57,7 @@ public class LoopHost : IAsyncDisposable
     }
 
     /// <summary>Waits until a store has a quorum, or has none. On the loop.</summary>
-    public async Task UntilQuorum(ICoordinationStore store, bool hasQuorum)
+    internal async Task UntilQuorum(ICoordinationStore store, bool hasQuorum)
     {
         if (store.HasQuorum == hasQuorum)
             return;

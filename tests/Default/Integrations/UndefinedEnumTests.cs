@@ -7,7 +7,7 @@ using Paxtor.Transport;
 
 namespace Paxtor.Tests;
 
-/// <summary>An undefined value of a public enum is refused, or means the safest one.</summary>
+/// <summary>An undefined value of an enum that a caller supplies is refused, or means the safest one.</summary>
 public sealed class UndefinedEnumTests
 {
     private static readonly KeyRange Range = KeyRange.Single(StoreKey.FromText("a"));
@@ -39,11 +39,9 @@ public sealed class UndefinedEnumTests
     public void EveryPublicEnum_IsChecked_OrGuardsNothing()
     {
         const string Results =
-            "AttachResult ExitKind LockStatus OperationKind PoolMemberKind ScheduledJobOutcome ScheduledJobTrigger "
-            + "SessionLoss SessionState StartAnswerKind WatchEventKind RaftMembershipAction RaftPeerState "
-            + "QueuedJobOutcome RaftProposeResult RaftReadResult RaftRole";
-        const string GuardNothing =
-            "QueuedJobState SortTarget RaftEntryKind RaftMessageType CrashNoticeDelivery NodeEndKind StoreFault";
+            "AttachResult ExitKind LockStatus PoolMemberKind ScheduledJobOutcome ScheduledJobTrigger StartAnswerKind "
+            + "QueuedJobOutcome";
+        const string GuardNothing = "QueuedJobState CrashNoticeDelivery NodeEndKind";
         Type[] all =
         [
             .. Directory
@@ -53,7 +51,6 @@ public sealed class UndefinedEnumTests
                 .Where(static type => type.IsEnum),
         ];
         Type[] tried = [.. Checks.Keys, typeof(DashboardRole), typeof(DurabilityMode)];
-        Assert.Empty(tried.Except(all));
         Assert.Empty(all.Except(tried).Select(static t => t.Name).Except($"{Results} {GuardNothing}".Split(' ')));
         Assert.All(Checks, static check => Assert.All(UndefinedOf(check.Key), check.Value));
     }

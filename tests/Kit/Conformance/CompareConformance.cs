@@ -19,7 +19,7 @@ public abstract class CompareConformance : StoreConformance
     [InlineData(CompareOperator.Greater)]
     [InlineData(CompareOperator.Less)]
     [InlineData(CompareOperator.NotEqual)]
-    public Task EveryNumber_IsComparedByEveryOperator(CompareOperator @operator) =>
+    internal Task EveryNumber_IsComparedByEveryOperator(CompareOperator @operator) =>
         OnLoop(async () =>
         {
             LeaseId lease = NewLease();
@@ -51,7 +51,7 @@ public abstract class CompareConformance : StoreConformance
     [InlineData(CompareOperator.Greater)]
     [InlineData(CompareOperator.Less)]
     [InlineData(CompareOperator.NotEqual)]
-    public Task Value_IsComparedAsBytesFromTheLeft(CompareOperator @operator) =>
+    internal Task Value_IsComparedAsBytesFromTheLeft(CompareOperator @operator) =>
         OnLoop(async () =>
         {
             await Store.CommitAsync(Transaction.Of(Operation.Put(Key("a"), new byte[] { 5, 0x80 })));
@@ -77,7 +77,7 @@ public abstract class CompareConformance : StoreConformance
     [InlineData(CompareTarget.CreateRevision)]
     [InlineData(CompareTarget.ModRevision)]
     [InlineData(CompareTarget.Lease)]
-    public Task MissingKey_HasZeroEverywhere(CompareTarget target) =>
+    internal Task MissingKey_HasZeroEverywhere(CompareTarget target) =>
         OnLoop(async () =>
         {
             foreach (

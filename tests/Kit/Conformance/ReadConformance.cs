@@ -49,7 +49,7 @@ public abstract class ReadConformance : StoreConformance
     [InlineData(SortTarget.CreateRevision, "c a b d")]
     [InlineData(SortTarget.ModRevision, "c b d a")]
     [InlineData(SortTarget.Value, "d b c a")]
-    public Task Sort_OrdersByItsTargetBothWays(SortTarget target, string ascending) =>
+    internal Task Sort_OrdersByItsTargetBothWays(SortTarget target, string ascending) =>
         OnLoop(async () =>
         {
             await Fill();

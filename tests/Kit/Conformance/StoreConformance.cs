@@ -26,7 +26,7 @@ public abstract class StoreConformance
     protected StoreHarness Harness { get; private set; } = null!;
 
     /// <summary>Its store.</summary>
-    protected ICoordinationStore Store => Harness.Store;
+    private protected ICoordinationStore Store => Harness.Store;
 
     /// <summary>Runs a test's body on the loop of the store.</summary>
     protected async Task OnLoop(Func<Task> body)
@@ -54,13 +54,13 @@ public abstract class StoreConformance
     }
 
     /// <summary>Returns a key of this test.</summary>
-    protected StoreKey Key(string name) => StoreKey.FromText(prefix + name);
+    private protected StoreKey Key(string name) => StoreKey.FromText(prefix + name);
 
     /// <summary>Returns the range of all keys of this test, or of those that begin with a name.</summary>
-    protected KeyRange Prefix(string name = "") => KeyRange.Prefix(Key(name));
+    private protected KeyRange Prefix(string name = "") => KeyRange.Prefix(Key(name));
 
     /// <summary>Returns an unused lease id.</summary>
-    protected LeaseId NewLease() =>
+    private protected LeaseId NewLease() =>
         new(Store.Loop.Random.NextInt64(1, long.MaxValue) ^ (Environment.ProcessId & 0xFFFF));
 
     /// <summary>Returns the bytes of a text.</summary>
@@ -73,17 +73,17 @@ public abstract class StoreConformance
     /// Returns the name of a key of this test. For a key of another test, which an open range can contain, returns the
     /// whole key.
     /// </summary>
-    protected string NameOf(KeyValue item) =>
+    private protected string NameOf(KeyValue item) =>
         Encoding.UTF8.GetString(item.Key.Span) is var key && key.StartsWith(prefix, StringComparison.Ordinal)
             ? key[prefix.Length..]
             : key;
 
     /// <summary>Returns the names of the keys of this test, joined.</summary>
-    protected string NamesOf(OperationResult result) => string.Join(' ', result.Items.Select(NameOf));
+    private protected string NamesOf(OperationResult result) => string.Join(' ', result.Items.Select(NameOf));
 
     /// <summary>Writes a key.</summary>
     /// <returns>The revision.</returns>
-    protected async Task<long> Put(string name, string value = "v", LeaseId lease = default) =>
+    private protected async Task<long> Put(string name, string value = "v", LeaseId lease = default) =>
         (await Store.CommitAsync(Transaction.Of(Operation.Put(Key(name), Bytes(value), lease)))).Revision;
 
     /// <summary>Deletes a key.</summary>
@@ -92,10 +92,10 @@ public abstract class StoreConformance
         (await Store.CommitAsync(Transaction.Of(Operation.Delete(Key(name))))).Revision;
 
     /// <summary>Reads a key.</summary>
-    protected async Task<KeyValue?> Get(string name) => (await Read(Operation.Get(Key(name)))).First;
+    private protected async Task<KeyValue?> Get(string name) => (await Read(Operation.Get(Key(name)))).First;
 
     /// <summary>Runs one get.</summary>
-    protected async Task<OperationResult> Read(Operation get) =>
+    private protected async Task<OperationResult> Read(Operation get) =>
         Assert.Single((await Store.CommitAsync(Transaction.Of(get))).Results);
 
     /// <summary>Returns the present revision.</summary>
@@ -103,17 +103,17 @@ public abstract class StoreConformance
         (await Store.CommitAsync(Transaction.Of(Operation.Get(Key("?"))))).Revision;
 
     /// <summary>Whether a comparison holds now.</summary>
-    protected async Task<bool> Holds(Compare compare) =>
+    private protected async Task<bool> Holds(Compare compare) =>
         (await Store.CommitAsync(new Transaction([compare], [], []))).Succeeded;
 
     /// <summary>Whether all comparisons hold now.</summary>
-    protected async Task<bool> Holds(params Compare[] compares) =>
+    private protected async Task<bool> Holds(params Compare[] compares) =>
         (await Store.CommitAsync(new Transaction(compares, [], []))).Succeeded;
 
     /// <summary>Begins to watch.</summary>
-    protected WatchRecorder Watch(KeyRange range, long from) => new(Store, new WatchRequest(range, from));
+    private protected WatchRecorder Watch(KeyRange range, long from) => new(Store, new WatchRequest(range, from));
 
     /// <summary>Checks that a request fails.</summary>
-    protected static async Task<T> Fails<T>(Func<Task> request)
+    private protected static async Task<T> Fails<T>(Func<Task> request)
         where T : StoreException => await Assert.ThrowsAsync<T>(request);
 }

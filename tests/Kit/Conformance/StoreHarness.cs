@@ -6,10 +6,10 @@ namespace Paxtor.Tests.Conformance;
 public abstract class StoreHarness : IAsyncDisposable
 {
     /// <summary>The store, as one node sees it. Its loop runs.</summary>
-    public abstract ICoordinationStore Store { get; }
+    internal abstract ICoordinationStore Store { get; }
 
     /// <summary>The same store, as another node on the same loop sees it.</summary>
-    public abstract ICoordinationStore Other { get; }
+    internal abstract ICoordinationStore Other { get; }
 
     /// <summary>Completes when the engine or its loop fails.</summary>
     public abstract Task<Exception> Failure { get; }

@@ -4,7 +4,7 @@ using Paxtor.Foundation.Loop;
 namespace Paxtor.Tests.Conformance;
 
 /// <summary>Records the changes of a watch, checks the rules of every watch, and waits for more changes.</summary>
-public sealed class WatchRecorder : IWatchObserver
+internal sealed class WatchRecorder : IWatchObserver
 {
     private readonly ICoordinationStore store;
     private readonly WatchRequest request;

@@ -5,7 +5,7 @@ namespace Paxtor.Tests.Differential;
 /// <summary>
 /// Makes random steps on few keys and leases, so that they interact. About one transaction in twenty is invalid.
 /// </summary>
-public class RandomSteps(Random random)
+internal class RandomSteps(Random random)
 {
     public const int Leases = 5;
 

@@ -11,7 +11,7 @@ public static class Shrinker
     /// <summary>The smallest run found that still fails.</summary>
     /// <param name="steps">A run that fails.</param>
     /// <param name="failsAsync">Whether a run fails.</param>
-    public static async Task<Step[]> ShrinkAsync(Step[] steps, Func<Step[], Task<bool>> failsAsync)
+    internal static async Task<Step[]> ShrinkAsync(Step[] steps, Func<Step[], Task<bool>> failsAsync)
     {
         int part = Math.Max(1, steps.Length / 2);
         int runs = 0;

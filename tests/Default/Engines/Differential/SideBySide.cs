@@ -22,7 +22,7 @@ public abstract class SideBySide(LoopHost host)
     /// <param name="variables">The prefix of the variables that set OPERATIONS and SEED.</param>
     /// <param name="usual">The number of steps without that variable.</param>
     /// <param name="stepsOf">Makes the steps of a run.</param>
-    public async Task CheckAsync(string variables, int usual, Func<Random, RandomSteps> stepsOf)
+    internal async Task CheckAsync(string variables, int usual, Func<Random, RandomSteps> stepsOf)
     {
         int operations = FromEnvironment($"{variables}_OPERATIONS", usual);
         int seed = FromEnvironment($"{variables}_SEED", 1);
@@ -45,7 +45,7 @@ public abstract class SideBySide(LoopHost host)
     }
 
     /// <summary>Runs the steps. Returns the first difference, or null. On the loop.</summary>
-    public async Task<string?> RunAsync(Step[] steps)
+    internal async Task<string?> RunAsync(Step[] steps)
     {
         long leases = host.Loop.Random.NextInt64(1, long.MaxValue - 100);
         MemoryStore memory = new(host.Loop);
@@ -75,7 +75,7 @@ public abstract class SideBySide(LoopHost host)
     }
 
     /// <summary>Makes a store without keys, and returns it with the call that compacts it, if any. On the loop.</summary>
-    protected abstract (ICoordinationStore Store, Func<long, ValueTask>? Compact) Open(EventLoop loop);
+    private protected abstract (ICoordinationStore Store, Func<long, ValueTask>? Compact) Open(EventLoop loop);
 
     private static int FromEnvironment(string variable, int usual) =>
         int.TryParse(

@@ -5,10 +5,11 @@ namespace Paxtor.Tests.Differential;
 /// <summary>
 /// A step of a run on both stores. Revisions and leases are relative to the run, so that steps can be removed.
 /// </summary>
-public abstract record Step;
+internal abstract record Step;
 
 /// <summary>Commits a transaction.</summary>
-public sealed record TransactionStep(PlannedCompare[] Compares, PlannedOperation[] Then, PlannedOperation[] Else) : Step
+internal sealed record TransactionStep(PlannedCompare[] Compares, PlannedOperation[] Then, PlannedOperation[] Else)
+    : Step
 {
     /// <summary>Whether it is sent in the same loop turn as its neighbours that have this too.</summary>
     public bool IsBatched { get; init; }
@@ -18,7 +19,7 @@ public sealed record TransactionStep(PlannedCompare[] Compares, PlannedOperation
 }
 
 /// <summary>Sends transactions in one loop turn.</summary>
-public sealed record BatchStep(List<TransactionStep> Transactions) : Step
+internal sealed record BatchStep(List<TransactionStep> Transactions) : Step
 {
     /// <summary>Joins batched transactions. Until then they are separate steps, so that each can be removed.</summary>
     public static Step[] Join(Step[] steps)
@@ -41,27 +42,27 @@ public sealed record BatchStep(List<TransactionStep> Transactions) : Step
 }
 
 /// <summary>Grants a lease.</summary>
-public sealed record GrantStep(int Lease) : Step;
+internal sealed record GrantStep(int Lease) : Step;
 
 /// <summary>Revokes a lease.</summary>
-public sealed record RevokeStep(int Lease) : Step;
+internal sealed record RevokeStep(int Lease) : Step;
 
 /// <summary>Renews a lease.</summary>
-public sealed record KeepAliveStep(int Lease) : Step;
+internal sealed record KeepAliveStep(int Lease) : Step;
 
 /// <summary>Begins a watch at an earlier or later revision.</summary>
-public sealed record WatchStep(KeyRange Range, int Ahead) : Step;
+internal sealed record WatchStep(KeyRange Range, int Ahead) : Step;
 
 /// <summary>Ends the oldest watch.</summary>
-public sealed record EndWatchStep : Step;
+internal sealed record EndWatchStep : Step;
 
 /// <summary>Compacts the history up to the present revision.</summary>
-public sealed record CompactStep : Step;
+internal sealed record CompactStep : Step;
 
 /// <summary>
 /// A comparison with the revision <paramref name="Back"/> steps ago, or with <paramref name="Number"/> if that is null.
 /// </summary>
-public sealed record PlannedCompare(
+internal sealed record PlannedCompare(
     KeyRange Range,
     CompareTarget Target,
     CompareOperator Operator,
@@ -92,7 +93,7 @@ public sealed record PlannedCompare(
 }
 
 /// <summary>An operation.</summary>
-public sealed record PlannedOperation(
+internal sealed record PlannedOperation(
     OperationKind Kind,
     KeyRange Range,
     byte[] Value,

@@ -7,7 +7,7 @@ namespace Paxtor.Tests.Differential;
 /// One of the two stores during a run. Turns its responses into text with revisions that are relative to the run's
 /// start.
 /// </summary>
-public sealed class World(ICoordinationStore store, long leaseBase, Func<long, ValueTask> compact)
+internal sealed class World(ICoordinationStore store, long leaseBase, Func<long, ValueTask> compact)
 {
     private readonly List<WorldWatch> watches = [];
     private KeyValue[] read = [];
@@ -130,7 +130,7 @@ public sealed class World(ICoordinationStore store, long leaseBase, Func<long, V
 }
 
 /// <summary>A watch of a run.</summary>
-public sealed class WorldWatch : IWatchObserver, IDisposable
+internal sealed class WorldWatch : IWatchObserver, IDisposable
 {
     private readonly World world;
     private readonly IWatch watch;

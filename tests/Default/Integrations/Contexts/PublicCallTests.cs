@@ -7,7 +7,6 @@ namespace Paxtor.Contexts.Tests;
 public sealed class PublicCallTests : IDisposable
 {
     private const string Callback = "The application or the generator implements it, and Paxtor calls it.";
-    private const string OnLoop = "It is called and awaited on a node's loop, which has no context.";
     private const string Simulated = "Code in the simulator must not block, and stays on the simulator's context.";
 
     /// <summary>The types and members that are not called, with the reason.</summary>
@@ -30,12 +29,7 @@ public sealed class PublicCallTests : IDisposable
         ["IStreamRequest"] = Callback,
         ["IProcessRegistry.RegisterAsync"] = Callback,
         ["IProcessRegistry.UnregisterAsync"] = Callback,
-        ["ICoordinationStore"] = OnLoop,
-        ["MemoryStore"] = OnLoop,
-        ["LoopCompletion"] = OnLoop,
         ["SimulatedNode"] = Simulated,
-        ["TcpNetwork"] = "Only a node calls it. PaxtorNode.DisposeAsync covers its disposal.",
-        ["NoticeConnection"] = "A property that starts no work.",
         ["IPool.AttachAsync"] = "It needs a second program that runs a pool node.",
     };
 

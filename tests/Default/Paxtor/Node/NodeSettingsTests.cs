@@ -350,9 +350,9 @@ public sealed class NodeSettingsTests
     {
         public override string Name => "none";
 
-        public override string Setting => "Paxtor:None";
+        internal override string Setting => "Paxtor:None";
 
-        public override Coordination.ICoordinationStore CreateStore(StoreEngineContext context) =>
+        internal override Coordination.ICoordinationStore CreateStore(StoreEngineContext context) =>
             throw new NotSupportedException();
     }
 

@@ -43,7 +43,6 @@ public sealed partial class OwnTypeTests
         "NameOptions",
         "NodeStartAnswer",
         "StartAnswer",
-        "StoreEngineContext",
         "SupervisorSpec",
     ];
 

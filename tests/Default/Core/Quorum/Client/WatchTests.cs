@@ -185,27 +185,19 @@ public sealed class WatchTests
     public void Watch_BreaksARule_IsToldSoAfterTheCall()
     {
         ClientKit small = new(options: new QuorumStoreOptions { MaxWatches = 1 });
-        WatchLog[] logs =
-        [
-            new(() => mayBeCalled),
-            new(() => mayBeCalled),
-            new(() => mayBeCalled),
-            new(() => mayBeCalled),
-        ];
+        WatchLog[] logs = [new(() => mayBeCalled), new(() => mayBeCalled), new(() => mayBeCalled)];
         small.OnLoop(() =>
         {
             mayBeCalled = false;
             small.Store.Watch(new WatchRequest(KeyRange.Single(StoreKey.FromText("a")), 1), logs[0]);
             small.Store.Watch(new WatchRequest(KeyRange.Single(StoreKey.FromText("a")), 1), logs[1]);
-            Assert.Throws<ArgumentNullException>(() => small.Store.Watch(null!, logs[2]));
-            small.Store.Watch(new WatchRequest(KeyRange.Single(new StoreKey(new byte[1 << 20])), 1), logs[3]).Dispose();
+            small.Store.Watch(new WatchRequest(KeyRange.Single(new StoreKey(new byte[1 << 20])), 1), logs[2]).Dispose();
             mayBeCalled = true;
         });
         small.Run(5);
         Assert.Null(logs[0].Ended);
         Assert.IsType<InvalidStoreRequestException>(logs[1].Ended);
         Assert.Null(logs[2].Ended);
-        Assert.Null(logs[3].Ended);
     }
 
     [Fact]

@@ -120,7 +120,10 @@ public sealed class SecondClusterTests
     [InlineData("v2@sim", AccessRole.Member)]
     [InlineData("v2@sim", AccessRole.Viewer)]
     [InlineData("x@sim", AccessRole.Operator)]
-    public void StatusOfAnotherCluster_FromANodeThatCannotBeAConfiguredVoter_StopsNothing(string name, AccessRole role)
+    internal void StatusOfAnotherCluster_FromANodeThatCannotBeAConfiguredVoter_StopsNothing(
+        string name,
+        AccessRole role
+    )
     {
         Start([.. Three, run.Client.Name]);
         new Operator(run).SetVoters("v1@sim");

@@ -10,7 +10,7 @@ public sealed class StoreCodecTests
 {
     private static readonly StoreLimits Limits = new();
 
-    public static TheoryData<StoreException> Errors() =>
+    public static TheoryData<Exception> Errors() =>
         [
             new NoQuorumException("no quorum"),
             new OutcomeUnknownException("unknown"),
@@ -22,9 +22,9 @@ public sealed class StoreCodecTests
 
     [Theory]
     [MemberData(nameof(Errors), DisableDiscoveryEnumeration = true)]
-    public void Errors_ComeBackAsTheyWere(StoreException error)
+    public void Errors_ComeBackAsTheyWere(Exception error)
     {
-        byte[] bytes = MachineKit.Encode(w => StoreCodec.WriteError(w, error));
+        byte[] bytes = MachineKit.Encode(w => StoreCodec.WriteError(w, (StoreException)error));
         StoreException read = StoreCodec.ReadError(bytes)!;
         Assert.Equal((error.GetType(), error.Message), (read.GetType(), read.Message));
         Assert.Equal(

@@ -6,7 +6,7 @@ namespace Paxtor.Transport.Tests;
 /// <summary>
 /// A node on a real loop and a real port, that records what its network tells it and checks that it may.
 /// </summary>
-public sealed class TestNode : INetworkHandler, IAsyncDisposable
+internal sealed class TestNode : INetworkHandler, IAsyncDisposable
 {
     /// <summary>With this environment variable, nodes behave as on a platform without TLS 1.3.</summary>
     public const string WithoutTls13 = "PAXTOR_TEST_WITHOUT_TLS13";

@@ -5,9 +5,9 @@ namespace Paxtor.Transport.Tests;
 /// <summary>What two or three nodes that mean well see of each other; run over plain TCP and over TLS.</summary>
 public abstract class ConnectionTests : IDisposable
 {
-    protected abstract TransportSecurity Security { get; }
+    private protected abstract TransportSecurity Security { get; }
 
-    protected TestNode Node(
+    private protected TestNode Node(
         string name,
         Func<TcpNetworkOptions, TcpNetworkOptions>? change = null,
         bool listen = true
@@ -226,10 +226,10 @@ public abstract class ConnectionTests : IDisposable
 
 public sealed class PlainConnectionTests : ConnectionTests
 {
-    protected override TransportSecurity Security => TransportSecurity.None;
+    private protected override TransportSecurity Security => TransportSecurity.None;
 }
 
 public sealed class TlsConnectionTests : ConnectionTests
 {
-    protected override TransportSecurity Security { get; } = TransportSecurity.FromSecret(ClusterSecret.New());
+    private protected override TransportSecurity Security { get; } = TransportSecurity.FromSecret(ClusterSecret.New());
 }

@@ -57,7 +57,7 @@ public sealed class NoticeTests
     [Theory]
     [InlineData(AccessRole.Member)]
     [InlineData(AccessRole.Viewer)]
-    public async Task A_node_cannot_prepare_the_notice_of_another_one(AccessRole role)
+    internal async Task A_node_cannot_prepare_the_notice_of_another_one(AccessRole role)
     {
         ClusterSecret secret = ClusterSecret.New();
         TransportSecurity member = TransportSecurity.FromSecret(secret.Derive(new PeerAccess(AccessRole.Member)));

@@ -5,7 +5,7 @@ namespace Paxtor.Transport.Tests;
 /// <summary>Order, back-pressure and the race of two dials, over plain TCP and over TLS.</summary>
 public abstract class StressTests : IDisposable
 {
-    protected abstract TransportSecurity Security { get; }
+    private protected abstract TransportSecurity Security { get; }
 
     protected abstract int Races { get; }
 
@@ -168,7 +168,7 @@ public abstract class StressTests : IDisposable
 
 public sealed class PlainStressTests : StressTests
 {
-    protected override TransportSecurity Security => TransportSecurity.None;
+    private protected override TransportSecurity Security => TransportSecurity.None;
 
     protected override int Races => TestOptions.Scale(100, 200);
 }
@@ -176,7 +176,7 @@ public sealed class PlainStressTests : StressTests
 [Trait("Run", "Full")]
 public sealed class TlsStressTests : StressTests
 {
-    protected override TransportSecurity Security { get; } = TransportSecurity.FromSecret(ClusterSecret.New());
+    private protected override TransportSecurity Security { get; } = TransportSecurity.FromSecret(ClusterSecret.New());
 
     protected override int Races => TestOptions.Scale(25, 40);
 }

@@ -15,7 +15,7 @@ public sealed class RoleTests
     [InlineData(AccessRole.Member, null)]
     [InlineData(AccessRole.Member, "orders/,Käse §1")]
     [InlineData(AccessRole.Operator, null)]
-    public async Task Peers_see_what_a_credential_allows(AccessRole role, string? prefixes)
+    internal async Task Peers_see_what_a_credential_allows(AccessRole role, string? prefixes)
     {
         PeerAccess access = new(role, prefixes?.Split(','));
         ClusterSecret credential = ClusterSecret.Parse(Secret.Derive(access).Reveal() + "\n");

@@ -17,9 +17,9 @@ public sealed class EtcdHarness : StoreHarness
 
     private EtcdHarness(EtcdCluster cluster) => this.cluster = cluster;
 
-    public override ICoordinationStore Store => store;
+    internal override ICoordinationStore Store => store;
 
-    public override ICoordinationStore Other => other;
+    internal override ICoordinationStore Other => other;
 
     public override Task<Exception> Failure => host.Failure;
 

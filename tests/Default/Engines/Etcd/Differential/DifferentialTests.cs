@@ -50,7 +50,7 @@ public sealed class DifferentialTests(DifferentialTests.Etcd etcd) : IClassFixtu
         /// <summary>etcd lets watches catch up every 100 ms, and does not report the end if there was no change.</summary>
         protected override TimeSpan CatchUp => TimeSpan.FromMilliseconds(400);
 
-        protected override (ICoordinationStore Store, Func<long, ValueTask>? Compact) Open(EventLoop loop)
+        private protected override (ICoordinationStore Store, Func<long, ValueTask>? Compact) Open(EventLoop loop)
         {
             EtcdOptions options = cluster.Options($"differential/{loop.Random.Next()}/{++runs}/");
             EtcdStore etcd = new(

@@ -196,11 +196,11 @@ public sealed class UnfitAnswerTests(OneMember cluster)
 
         public override string Name => engine.Name;
 
-        public override string Setting => engine.Setting;
+        internal override string Setting => engine.Setting;
 
-        public override void Check(string cluster) => engine.Check(cluster);
+        internal override void Check(string cluster) => engine.Check(cluster);
 
-        public override ICoordinationStore CreateStore(StoreEngineContext context)
+        internal override ICoordinationStore CreateStore(StoreEngineContext context)
         {
             Store = (EtcdStore)engine.CreateStore(context);
             return Store;

@@ -46,9 +46,9 @@ public sealed class PausedClientTests(LockMembers cluster)
 
         public override string Name => inner.Name;
 
-        public override string Setting => inner.Setting;
+        internal override string Setting => inner.Setting;
 
-        public override ICoordinationStore CreateStore(StoreEngineContext context)
+        internal override ICoordinationStore CreateStore(StoreEngineContext context)
         {
             Loop = context.Loop;
             return inner.CreateStore(context);

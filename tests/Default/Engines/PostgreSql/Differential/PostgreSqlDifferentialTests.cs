@@ -37,7 +37,7 @@ public sealed class PostgreSqlDifferentialTests(PostgreSqlServer server)
         protected override TimeSpan CatchUp => TimeSpan.Zero;
 
         /// <summary>The store compacts only by itself, after more revisions than a run has.</summary>
-        protected override (ICoordinationStore Store, Func<long, ValueTask>? Compact) Open(EventLoop loop)
+        private protected override (ICoordinationStore Store, Func<long, ValueTask>? Compact) Open(EventLoop loop)
         {
             EngineSettings settings = EngineSettings.Read(
                 new PostgreSqlEngineOptions { ConnectionString = server.ConnectionString },

@@ -36,9 +36,9 @@ public sealed class PostgreSqlHarness : StoreHarness
         );
     }
 
-    public override ICoordinationStore Store => stores[0];
+    internal override ICoordinationStore Store => stores[0];
 
-    public override ICoordinationStore Other => stores[1];
+    internal override ICoordinationStore Other => stores[1];
 
     public override Task<Exception> Failure => failure.Task;
 

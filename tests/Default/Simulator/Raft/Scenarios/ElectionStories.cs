@@ -128,7 +128,7 @@ public sealed class ElectionStories
     [InlineData(RaftMessageType.Append, RaftMessageType.AppendResponse)]
     [InlineData(RaftMessageType.Heartbeat, RaftMessageType.AppendResponse)]
     [InlineData(RaftMessageType.InstallSnapshot, RaftMessageType.AppendResponse)]
-    public void Who_is_behind_in_terms_is_told_so(RaftMessageType asked, RaftMessageType answered)
+    internal void Who_is_behind_in_terms_is_told_so(RaftMessageType asked, RaftMessageType answered)
     {
         var story = new Story();
         story.Past(1, term: 7, vote: 0);

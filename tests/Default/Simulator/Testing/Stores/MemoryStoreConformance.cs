@@ -15,9 +15,9 @@ public sealed class MemoryStoreHarness : StoreHarness
 
     public MemoryStoreHarness() => loop = new SerialLoop(TimeProvider.System, seed: 7, fatal.SetResult);
 
-    public override ICoordinationStore Store => store!;
+    internal override ICoordinationStore Store => store!;
 
-    public override ICoordinationStore Other => other ??= store!.Connect();
+    internal override ICoordinationStore Other => other ??= store!.Connect();
 
     public override Task<Exception> Failure => fatal.Task;
 

@@ -6,9 +6,9 @@ namespace Paxtor.Quorum.Tests.Client.Conformance;
 /// <summary>The embedded engine for the conformance suite: one cluster for the tests of a class.</summary>
 public sealed class EmbeddedHarness(EmbeddedCluster cluster, bool fromVoter) : StoreHarness
 {
-    public override ICoordinationStore Store => fromVoter ? cluster.Local : cluster.Remote;
+    internal override ICoordinationStore Store => fromVoter ? cluster.Local : cluster.Remote;
 
-    public override ICoordinationStore Other => fromVoter ? cluster.Remote : cluster.Local;
+    internal override ICoordinationStore Other => fromVoter ? cluster.Remote : cluster.Local;
 
     public override Task<Exception> Failure => cluster.Failure;
 
