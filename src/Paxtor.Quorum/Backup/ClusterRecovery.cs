@@ -1,5 +1,4 @@
 using System.Globalization;
-using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Storage;
 using Paxtor.Quorum.Wire;
 

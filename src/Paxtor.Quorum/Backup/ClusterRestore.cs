@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using Paxtor.Foundation.Files;
-using Paxtor.Quorum.Client;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Storage;
+using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.Backup;
 

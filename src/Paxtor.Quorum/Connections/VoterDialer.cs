@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using Paxtor.Quorum.Client;
+using Paxtor.Quorum.Wire;
 using Paxtor.Transport;
 
 namespace Paxtor.Quorum.Connections;

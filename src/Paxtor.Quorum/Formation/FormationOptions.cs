@@ -1,5 +1,5 @@
-using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Storage;
+using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.Formation;
 

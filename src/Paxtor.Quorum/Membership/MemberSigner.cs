@@ -1,4 +1,3 @@
-using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Storage;
 using Paxtor.Quorum.Wire;
 

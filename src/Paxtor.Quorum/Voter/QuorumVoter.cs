@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Loop;
 using Paxtor.Foundation.Time;
 using Paxtor.Foundation.Wire;
-using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Connections;
 using Paxtor.Quorum.Formation;
 using Paxtor.Quorum.History;

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Wire;
-using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Connections;
 using Paxtor.Quorum.Formation;
 using Paxtor.Quorum.History;

@@ -1,5 +1,4 @@
-// Not the folder's namespace: the last release's tests bind to this type by its full name (tests/Release).
-namespace Paxtor.Quorum.Client;
+namespace Paxtor.Quorum.Wire;
 
 /// <summary>The name and address of a voter.</summary>
 /// <param name="Name">The name of the node, <c>name@host</c>. It must prove it in the handshake.</param>

@@ -1,5 +1,4 @@
 using Paxtor.Foundation.Wire;
-using Paxtor.Quorum.Client;
 
 namespace Paxtor.Quorum.Wire;
 

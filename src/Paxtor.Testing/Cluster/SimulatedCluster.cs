@@ -7,6 +7,7 @@ using Paxtor.Quorum.Backup;
 using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Storage;
 using Paxtor.Quorum.Voter;
+using Paxtor.Quorum.Wire;
 using Paxtor.Testing.Disks;
 using Paxtor.Testing.Network;
 using Paxtor.Testing.Tracing;

@@ -11,6 +11,7 @@ using Paxtor.Quorum.Formation;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Storage;
 using Paxtor.Quorum.Voter;
+using Paxtor.Quorum.Wire;
 using Paxtor.Sessions;
 using Paxtor.Testing.Cluster;
 using Paxtor.Testing.Disks;

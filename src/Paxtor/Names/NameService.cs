@@ -251,7 +251,7 @@ internal sealed class NameService : IClusterNames
     }
 
     /// <inheritdoc/>
-    INames IClusterNames.Public => Public;
+    public object? FindService(Type type) => type == typeof(INames) ? Public : null;
 
     /// <inheritdoc/>
     public IProcessRegistry RegistryOf(NamedProcessSpec spec) =>

@@ -52,7 +52,7 @@ internal static partial class StartChecks
                 declared.Names.Placement is not null
                 || settings.Security.Access.Role == AccessRole.Viewer
                 || settings.Options.Host == HostKind.DocumentTool;
-            string[] missing = [.. ConstructorServices.OfActor(declared.Info, services)];
+            string[] missing = [.. ConstructorServices.OfActor(declared.Info, services, typeof(INames))];
             if (missing is [])
                 continue;
             declared.LacksServices = true;

@@ -3,9 +3,9 @@ using Paxtor.Cli.Connecting;
 using Paxtor.Cli.Parsing;
 using Paxtor.Cli.Printing;
 using Paxtor.Node;
-using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.Storage;
+using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Cli.Commands;
 

@@ -4,7 +4,7 @@ using Paxtor.Cli.Printing;
 using Paxtor.Node;
 using Paxtor.Quorum;
 using Paxtor.Quorum.Backup;
-using Paxtor.Quorum.Client;
+using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Cli.Commands;
 

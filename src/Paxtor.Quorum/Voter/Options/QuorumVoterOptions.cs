@@ -2,10 +2,10 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Paxtor.Coordination;
 using Paxtor.Quorum.Access;
-using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Formation;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Storage;
+using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.Voter;
 

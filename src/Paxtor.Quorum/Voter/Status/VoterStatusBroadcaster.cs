@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Time;
-using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Connections;
 using Paxtor.Quorum.Formation;
 using Paxtor.Quorum.StateMachine;

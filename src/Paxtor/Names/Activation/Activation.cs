@@ -34,9 +34,6 @@ internal class Activation(NameHost host, StartNameRequest request) : SessionReso
             : Request.ToName();
 
     /// <inheritdoc/>
-    public NameTenure Public => new(this);
-
-    /// <inheritdoc/>
     public virtual ActivationState? State => null;
 
     public NameHost Host => host;

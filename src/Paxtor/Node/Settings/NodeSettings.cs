@@ -1,5 +1,5 @@
 using Paxtor.Processes;
-using Paxtor.Quorum.Client;
+using Paxtor.Quorum.Wire;
 using Paxtor.Transport;
 
 namespace Paxtor.Node;

@@ -64,7 +64,7 @@ internal sealed class CycleSearch(ProcessRuntime runtime, AwaitedCalls calls)
         bool isFirst = probe is { Path: [], Guesses: false };
         if ((isFirst && !isBlocked) || probe.Path.Count == CycleProbe.MaxSteps)
             return [];
-        CycleStep step = new(NameOf(cell), cell.Pid, cell.ClusterName?.Public.Token ?? 0, isBlocked);
+        CycleStep step = new(NameOf(cell), cell.Pid, cell.ClusterName?.Token ?? 0, isBlocked);
         IReadOnlyList<CycleStep> cycle = await SearchAsync(origins, probe with { Path = [.. probe.Path, step] })
             .ConfigureAwait(OwnContext.IsCurrent);
         // Each blocked call of a cycle has a probe, and one failure is enough. Into the oldest activation goes the call

@@ -16,10 +16,11 @@ internal static class ConstructorServices
     /// <summary>Returns one message for each parameter of an actor class that cannot be injected.</summary>
     /// <param name="info">The class.</param>
     /// <param name="services">The application's services; null for a node without them.</param>
-    public static IEnumerable<string> OfActor(ProcessClassInfo info, IServiceProvider? services) =>
+    /// <param name="names">The type that <see cref="IClusterNames.FindService"/> supplies.</param>
+    public static IEnumerable<string> OfActor(ProcessClassInfo info, IServiceProvider? services, Type names) =>
         info
             .Constructor.GetParameters()
-            .Where(p => !ProcessFactory.Supplies(p, services is not null) && IsMissing(p, services))
+            .Where(p => !ProcessFactory.Supplies(p, services is not null, names) && IsMissing(p, services))
             .Select(p => ForActor(p, services is not null));
 
     /// <summary>

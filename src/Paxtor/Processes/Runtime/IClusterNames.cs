@@ -8,8 +8,8 @@ namespace Paxtor.Processes;
 /// </summary>
 internal interface IClusterNames
 {
-    /// <summary>The names for the application. Thread-safe.</summary>
-    INames Public { get; }
+    /// <summary>Returns the names for the application if a constructor asks for their type. Thread-safe.</summary>
+    object? FindService(Type type);
 
     /// <summary>Returns the registry that a name belongs to. Thread-safe.</summary>
     IProcessRegistry RegistryOf(NamedProcessSpec spec);
@@ -61,8 +61,11 @@ internal interface IProcessTenure
     /// <summary>What a reference needs to activate the actor again.</summary>
     NamedProcessSpec Spec { get; }
 
-    /// <summary>The tenure for the application.</summary>
-    NameTenure Public { get; }
+    /// <summary>The fencing token.</summary>
+    long Token { get; }
+
+    /// <summary>Cancelled when the name is lost with the session of its node.</summary>
+    CancellationToken Lost { get; }
 
     /// <summary>The durable state of the process; null when its class has none.</summary>
     ActivationState? State { get; }

@@ -33,7 +33,8 @@ internal sealed class ProcessFactory
     /// <summary>Whether Paxtor itself supplies a parameter, so that it needs no service of the application.</summary>
     /// <param name="parameter">A parameter of the constructor.</param>
     /// <param name="hasServices">Whether the node has services. Without them, Paxtor also supplies loggers.</param>
-    public static bool Supplies(ParameterInfo parameter, bool hasServices)
+    /// <param name="names">The type that <see cref="IClusterNames.FindService"/> supplies.</param>
+    public static bool Supplies(ParameterInfo parameter, bool hasServices, Type names)
     {
         if (parameter.IsDefined(typeof(StartArgumentAttribute), inherit: false))
             return true;
@@ -46,7 +47,7 @@ internal sealed class ProcessFactory
                 IsPartOfActor(type)
                 || type == typeof(ILocks)
                 || type == typeof(IProcesses)
-                || type == typeof(INames)
+                || type == names
                 || ConstructorServices.IsState(type)
                 || (isLogger && !hasServices)
             );
@@ -79,8 +80,8 @@ internal sealed class ProcessFactory
                 return cell.Locks;
             if (type == typeof(IProcesses))
                 return cell.Processes;
-            if (type == typeof(INames) && cell.Runtime.ClusterNames is { } names)
-                return names.Public;
+            if (cell.Runtime.ClusterNames?.FindService(type) is { } names)
+                return names;
             if (source.State is { } state)
                 return cell.ClusterName?.State is { } owner
                     ? MakeState(state, owner, cell)
@@ -90,8 +91,9 @@ internal sealed class ProcessFactory
                             + "call it through INames.Get"
                     );
             if (type == typeof(NameTenure))
-                return cell.ClusterName?.Public
-                    ?? Missing(
+                return cell.ClusterName is { } tenure
+                    ? new NameTenure(tenure)
+                    : Missing(
                         parameter,
                         "the actor was not started as a virtual actor (INames): if this is intended, give the "
                             + "parameter the default value null"
@@ -126,7 +128,7 @@ internal sealed class ProcessFactory
 #pragma warning restore CA1031
         {
             throw new ContractException(
-                $"The stored state of {cell.ClusterName!.Public.Key} (version {owner.Version}) cannot be read by "
+                $"The stored state of {cell.ClusterName!.Key} (version {owner.Version}) cannot be read by "
                     + $"{name}: {e.Message} The stored state is unchanged. Make the type compatible again. If it "
                     + "changed on purpose, migrate from the old type with [StateFrom]; to drop a property, "
                     + "declare it with [JsonIgnore].",

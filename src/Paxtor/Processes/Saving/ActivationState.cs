@@ -269,10 +269,6 @@ internal interface ISavingActivation : IProcessTenure
 
     Pid Pid { get; }
 
-    long Token { get; }
-
-    CancellationToken Lost { get; }
-
     /// <inheritdoc cref="Sessions.SessionResource.IsSaving"/>
     bool IsSaving { get; set; }
 

@@ -63,24 +63,6 @@ public sealed partial class LayeringTests
         Assert.Empty(wrong);
     }
 
-    private const string Injected = "An actor's constructor can ask for this public type of virtual actors.";
-    private const string InOptions = "The public ProcessOptions contains the options of virtual actors.";
-
-    /// <summary>
-    /// The uses of a higher folder that released public types force, as "file -> type", with the reason.
-    /// </summary>
-    private static readonly Dictionary<string, string> ForcedUses = new(StringComparer.Ordinal)
-    {
-        ["Paxtor: IClusterNames -> INames"] = Injected,
-        ["Paxtor: IClusterNames -> NameTenure"] = Injected,
-        ["Paxtor: ProcessFactory -> INames"] = Injected,
-        ["Paxtor: ProcessFactory -> NameTenure"] = Injected,
-        ["Paxtor: NamedProcessSpec -> NameOptions"] = InOptions,
-        ["Paxtor: NamedProcessSpec -> NameRestart"] = InOptions,
-        ["Paxtor: ProcessDeclarations -> NameOptions"] = InOptions,
-        ["Paxtor: ProcessOptions -> NameOptions"] = InOptions,
-    };
-
     [Theory]
     [InlineData("Paxtor")]
     [InlineData("Paxtor.Quorum")]
@@ -92,14 +74,7 @@ public sealed partial class LayeringTests
         FolderUses uses = new(project, SourcesOf(project), CSharpExamples.References);
         Assert.Equal(order.Order(), uses.Folders.Order());
 
-        string[] upward =
-        [
-            .. uses.Upward(order)
-                .Select(use => $"{project}: {Path.GetFileNameWithoutExtension(use.File)} -> {use.Type}"),
-        ];
-        string[] forced = [.. ForcedUses.Keys.Where(use => use.StartsWith($"{project}:", StringComparison.Ordinal))];
-        Assert.Empty(upward.Except(forced));
-        Assert.Empty(forced.Except(upward));
+        Assert.Empty(uses.Upward(order).Select(static use => $"{use.File} -> {use.Type}"));
     }
 
     [Theory]

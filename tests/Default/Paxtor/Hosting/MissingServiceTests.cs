@@ -106,7 +106,9 @@ public sealed class MissingServiceTests
     [InlineData(false)]
     [InlineData(true)]
     public void ContainerThatCannotTell_OrResolvesMoreThanItAdmits_IsTrusted(bool answers) =>
-        Assert.Empty(ConstructorServices.OfActor(ProcessClassInfo.Of(typeof(Needy)), new Generous(answers)));
+        Assert.Empty(
+            ConstructorServices.OfActor(ProcessClassInfo.Of(typeof(Needy)), new Generous(answers), typeof(INames))
+        );
 
     private static IHost Build(Action<IServiceCollection> add)
     {

@@ -3,7 +3,6 @@ using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
 using Paxtor.Quorum;
 using Paxtor.Quorum.Backup;
-using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Formation;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Storage;

@@ -1,4 +1,4 @@
-using Paxtor.Quorum.Client;
+using Paxtor.Quorum.Wire;
 using Paxtor.Transport;
 
 namespace Paxtor.Node;

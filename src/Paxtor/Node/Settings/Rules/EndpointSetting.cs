@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Paxtor.Foundation.Text;
-using Paxtor.Quorum.Client;
+using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Node;
 

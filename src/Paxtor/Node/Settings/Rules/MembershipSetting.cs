@@ -1,4 +1,4 @@
-using Paxtor.Quorum.Client;
+using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Node;
 

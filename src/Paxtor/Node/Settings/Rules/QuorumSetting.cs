@@ -1,6 +1,6 @@
 using System.Globalization;
 using Paxtor.Foundation.Text;
-using Paxtor.Quorum.Client;
+using Paxtor.Quorum.Wire;
 using Paxtor.Transport;
 
 namespace Paxtor.Node;

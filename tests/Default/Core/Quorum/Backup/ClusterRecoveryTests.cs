@@ -1,6 +1,5 @@
 using Paxtor.Coordination;
 using Paxtor.Quorum.Backup;
-using Paxtor.Quorum.Client;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Storage;
 using Paxtor.Quorum.Tests.Storage;

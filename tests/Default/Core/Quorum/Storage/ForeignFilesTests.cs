@@ -1,10 +1,10 @@
 using System.Security.Cryptography;
 using Paxtor.Coordination;
 using Paxtor.Quorum.Backup;
-using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Formation;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Storage;
+using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.Tests.Storage;
 

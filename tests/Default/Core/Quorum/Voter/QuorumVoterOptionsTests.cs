@@ -1,7 +1,7 @@
 using Paxtor.Coordination;
-using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Formation;
 using Paxtor.Quorum.Voter;
+using Paxtor.Quorum.Wire;
 
 namespace Paxtor.Quorum.Tests.Voter;
 

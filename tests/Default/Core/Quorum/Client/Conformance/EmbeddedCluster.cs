@@ -4,6 +4,7 @@ using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Formation;
 using Paxtor.Quorum.Storage;
 using Paxtor.Quorum.Voter;
+using Paxtor.Quorum.Wire;
 using Paxtor.Testing.Disks;
 
 namespace Paxtor.Quorum.Tests.Client.Conformance;

@@ -1,6 +1,7 @@
 using Paxtor.Coordination;
 using Paxtor.Quorum.Client;
 using Paxtor.Quorum.StateMachine;
+using Paxtor.Quorum.Wire;
 using Paxtor.Testing;
 
 namespace Paxtor.Quorum.Tests.Client.Kit;

@@ -1,6 +1,5 @@
 using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
-using Paxtor.Quorum.Client;
 using Paxtor.Quorum.StateMachine;
 using Paxtor.Quorum.Wire;
 using Paxtor.Transport;

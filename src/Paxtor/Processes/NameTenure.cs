@@ -1,4 +1,4 @@
-using Paxtor.Names;
+using Paxtor.Processes;
 
 namespace Paxtor;
 
@@ -9,9 +9,9 @@ namespace Paxtor;
 /// <remarks>If the class is also started without a key, give the parameter a default value of null.</remarks>
 public sealed class NameTenure
 {
-    private readonly Activation name;
+    private readonly IProcessTenure name;
 
-    internal NameTenure(Activation name) => this.name = name;
+    internal NameTenure(IProcessTenure name) => this.name = name;
 
     /// <summary>The actor's full key, such as <c>("cart.v1", "ada")</c>.</summary>
     public LockKey Key => name.Key;
