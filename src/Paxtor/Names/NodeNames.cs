@@ -334,5 +334,9 @@ internal sealed class NodeNames : INames
         {
             throw StoreErrors.ToPublic(e, "There is no quorum to query virtual actors.");
         }
+        catch (InvalidStoreRequestException e)
+        {
+            throw new LimitReachedException(e.Message);
+        }
     }
 }

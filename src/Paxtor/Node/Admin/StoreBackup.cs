@@ -67,6 +67,10 @@ internal sealed partial class StoreBackup(StoreSnapshot state, DateTimeOffset ta
         {
             throw StoreErrors.ToPublic(e, "There is no quorum to read the cluster's state.");
         }
+        catch (InvalidStoreRequestException e)
+        {
+            throw new LimitReachedException($"The cluster's state cannot be read: {e.Message}");
+        }
     }
 
     /// <summary>

@@ -152,6 +152,19 @@ public sealed class KeyedProcessTests
         await host.StopAsync();
     }
 
+    [Fact]
+    public async Task KeyThatTheStoreRefuses_ThrowsAPublicException()
+    {
+        await using Nodes nodes = await StartAsync(static o => o.Processes.Add<Tally>());
+        PaxtorNode node = nodes["b"];
+        LockKey key = new string('k', 5_000);
+        await Assert.ThrowsAsync<LimitReachedException>(() => node.Names.LookupAsync(key));
+        await Assert.ThrowsAsync<LimitReachedException>(() => node.Names.IsAliveAsync(key));
+        await Assert.ThrowsAsync<LimitReachedException>(() => node.Names.RemoveAsync(key));
+        await Assert.ThrowsAsync<LimitReachedException>(() => node.Jobs.GetAsync(key));
+        await Assert.ThrowsAsync<LimitReachedException>(() => node.Jobs.PauseAsync(key));
+    }
+
     private static async Task<Nodes> StartAsync(Action<PaxtorOptions> configure) => await Nodes.StartAsync(configure);
 
     private static async Task<List<NameInfo>> AllAsync(INames names)
