@@ -48,7 +48,7 @@ internal sealed class ScheduledJobs : IScheduledJobs
         await node.WhenStartedAsync(cancellationToken).ConfigureAwait(false);
         skipped ??= node.NameService.ForeignRecords;
         // Read before the runs and their owners, which then tell how an attempt in the history has ended since.
-        Dictionary<StoreKey, JobRecord?> records = await OnStoreAsync(store => ReadRecordsAsync(store, skipped))
+        Dictionary<StoreKey, JobRecord?> records = await node.OnStoreAsync(store => ReadRecordsAsync(store, skipped))
             .WaitAsync(cancellationToken)
             .ConfigureAwait(false);
         Dictionary<LockKey, (Schedule Schedule, RunRecord? Run, string? Leader)> found = [];
@@ -108,7 +108,7 @@ internal sealed class ScheduledJobs : IScheduledJobs
     {
         key.ThrowIfDefault();
         await node.WhenStartedAsync(cancellationToken).ConfigureAwait(false);
-        StoredScheduledJob stored = await OnStoreAsync(store => JobOrders.ReadAsync(store, key))
+        StoredScheduledJob stored = await node.OnStoreAsync(store => JobOrders.ReadAsync(store, key))
             .WaitAsync(cancellationToken)
             .ConfigureAwait(false);
         return (stored.Run?.Schedule ?? registered.GetValueOrDefault(key)) is { } schedule
@@ -137,7 +137,7 @@ internal sealed class ScheduledJobs : IScheduledJobs
                 $"The job {key} is unchanged: its leader {leader} keeps no record of it, and would ignore the change. "
                     + "Upgrade Paxtor on the voters and on all nodes that register the job, then retry."
             );
-        Task<T> OrderAsync() => OnStoreAsync(store => order(store, key)).WaitAsync(cancellationToken);
+        Task<T> OrderAsync() => node.OnStoreAsync(store => order(store, key)).WaitAsync(cancellationToken);
         return await audit.RunOnKeyAsync(change, key, OrderAsync, cancellationToken).ConfigureAwait(false);
     }
 
@@ -164,17 +164,5 @@ internal sealed class ScheduledJobs : IScheduledJobs
         }
 
         return records;
-    }
-
-    private async Task<T> OnStoreAsync<T>([OnLoop] Func<ICoordinationStore, ValueTask<T>> action)
-    {
-        try
-        {
-            return await node.OnStoreAsync(action).ConfigureAwait(false);
-        }
-        catch (InvalidStoreRequestException e)
-        {
-            throw new LimitReachedException(e.Message);
-        }
     }
 }

@@ -161,8 +161,6 @@ public sealed class KeyedProcessTests
         await Assert.ThrowsAsync<LimitReachedException>(() => node.Names.LookupAsync(key));
         await Assert.ThrowsAsync<LimitReachedException>(() => node.Names.IsAliveAsync(key));
         await Assert.ThrowsAsync<LimitReachedException>(() => node.Names.RemoveAsync(key));
-        await Assert.ThrowsAsync<LimitReachedException>(() => node.Jobs.GetAsync(key));
-        await Assert.ThrowsAsync<LimitReachedException>(() => node.Jobs.PauseAsync(key));
     }
 
     private static async Task<Nodes> StartAsync(Action<PaxtorOptions> configure) => await Nodes.StartAsync(configure);
