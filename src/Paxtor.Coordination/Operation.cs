@@ -69,7 +69,7 @@ internal readonly record struct Operation
 
     /// <summary>
     /// Get: longer values may be returned empty; 0 for all values. Only in a transaction that writes nothing. An engine
-    /// may ignore it, and a voter of an older version rejects it.
+    /// may ignore it.
     /// </summary>
     internal int OmitValuesOver { get; init; }
 

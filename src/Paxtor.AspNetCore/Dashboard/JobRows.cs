@@ -20,7 +20,7 @@ internal sealed record ServiceRow(
     DateTimeOffset? Next
 )
 {
-    /// <summary>The outcome of its last attempt. Null if an older node made that, which keeps no history.</summary>
+    /// <summary>The outcome of its last attempt. Null if the history lacks it.</summary>
     public ScheduledJobOutcome? Outcome { get; init; }
 
     public DateTimeOffset? NextRetry { get; init; }

@@ -34,8 +34,7 @@ internal static class NamesCommand
         Requires the operator role.
 
         Exit codes: 0 moved; 64 usage error; 65 some actors remain because no other node accepts them, or the node is
-        unreachable or runs an older version; 69 no quorum; 77 access denied for this credential; 78 invalid
-        configuration.
+        unreachable; 69 no quorum; 77 access denied for this credential; 78 invalid configuration.
         """;
 
     private const string TakeDescription = """
@@ -43,8 +42,8 @@ internal static class NamesCommand
 
         New actors are placed on the least loaded nodes, and idle actors with durable state move there automatically.
 
-        Exit codes: 0 done; 64 usage error; 65 the node is unreachable or runs an older version; 69 no quorum; 77 access
-        denied for this credential; 78 invalid configuration.
+        Exit codes: 0 done; 64 usage error; 65 the node is unreachable; 69 no quorum; 77 access denied for this
+        credential; 78 invalid configuration.
         """;
 
     private const string RemoveDescription = """

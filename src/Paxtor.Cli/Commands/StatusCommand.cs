@@ -186,8 +186,8 @@ internal static class StatusCommand
             Output.Line($"{v.Name}: {v.Problem}");
         if (view.Voters.Any(static v => !v.IsReached))
             Console.Out.WriteLine(
-                "Unreachable: the voter is not running, has a different address or secret, or is blocked by a "
-                    + "firewall. Use --log Information for details."
+                "Unreachable: the voter is not running, has a different address or secret, runs too distant a "
+                    + "release, or is blocked by a firewall. Use --log Information for details."
             );
         if (view.Voters.Any(static v => v.Role == VoterRoleNames.Unknown))
             Console.Out.WriteLine(

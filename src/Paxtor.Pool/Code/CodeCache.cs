@@ -284,7 +284,7 @@ internal sealed class CodeCache
         }
     }
 
-    // Unique, because older workers, and those of other applications, may write the same file at the same time.
+    // Unique, because the workers of other applications may write the same file at the same time.
     private static string PartOf(string path) =>
         $"{path}.{Environment.ProcessId}.{Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(4))}{Part}";
 

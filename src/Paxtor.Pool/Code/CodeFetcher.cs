@@ -22,7 +22,7 @@ internal static class CodeFetcher
         string host = NodeName.HostOf(node.Name);
         // On the master's own host, compression would only take time.
         Task<IReadOnlyList<(CodeFile, string)>> bringing =
-            all.CanPack && host != NodeName.HostOf(node.Master)
+            host != NodeName.HostOf(node.Master)
                 ? cache.BringTogetherAsync(all.Hash, choose(all), ReadPacked, default)
                 : cache.BringAsync(all.Hash, choose(all), source.ReadAsync, default);
         return new ApplicationFiles(all, await bringing.ConfigureAwait(false));

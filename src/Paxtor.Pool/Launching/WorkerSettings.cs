@@ -120,15 +120,14 @@ internal sealed record WorkerSettings(string Name, JoinCredentials Credentials, 
                 json.TryGetProperty("host", out JsonElement host) ? ReadHost(host) : null
             )
             {
-                MayGuessMaster = json.TryGetProperty("guess", out JsonElement guess) && guess.GetBoolean(),
+                MayGuessMaster = json.GetProperty("guess").GetBoolean(),
                 Culture = json.TryGetProperty("culture", out JsonElement culture)
                     ? JobCulture.Of(culture.GetBytesFromBase64())
                     : null,
                 IsStandby = json.GetProperty("standby").GetBoolean(),
                 MasterProcess = json.GetProperty("masterProcess").GetInt32(),
-                // An older master sends none of these to the nodes that it attaches.
-                Platform = json.TryGetProperty("platform", out _) ? Text(json, "platform") : "",
-                MayTunnel = json.TryGetProperty("mayTunnel", out JsonElement may) && may.GetBoolean(),
+                Platform = Text(json, "platform"),
+                MayTunnel = json.GetProperty("mayTunnel").GetBoolean(),
                 Tunnel = json.TryGetProperty("tunnel", out _) ? TunnelPorts.Read(Text(json, "tunnel")) : null,
             };
         }

@@ -91,7 +91,6 @@ internal sealed class ApplicationFiles(CodeManifest manifest, IReadOnlyList<(Cod
             Entry = Assembly.GetEntryAssembly()?.GetName().Name ?? "",
             IsPortable = listed.IsPortable,
             NeedsProcessor = NeedsProcessor(Assembly.GetEntryAssembly()),
-            CanPack = true,
             Files = [.. found.Select(static f => f.File)],
         };
         return new ApplicationFiles(manifest, found);

@@ -7,8 +7,7 @@ namespace Paxtor.Pool.Programs;
 
 /// <summary>
 /// Lists the files of the master's application that workers do not have. Fields: 1 version of the runtime, 2 platform,
-/// 3 entry assembly. Then for each file: 4 kind, 5 path, 6 hash, 7 length, 8 platform. A symbol file has 9 in place of
-/// 8, and another build 10, because older members refuse these kinds, and skip those fields.
+/// 3 entry assembly. Then for each file: 4 kind, 5 path, 6 hash, 7 length, 8 platform.
 /// </summary>
 internal sealed class CodeManifest : IBuiltInPayload<CodeManifest>
 {
@@ -26,9 +25,6 @@ internal sealed class CodeManifest : IBuiltInPayload<CodeManifest>
 
     /// <summary>Whether the entry assembly loads only on the master's kind of processor.</summary>
     public bool NeedsProcessor { get; init; }
-
-    /// <summary>Whether the master has <c>IMasterCode.PackAsync</c>. An older one does not.</summary>
-    public bool CanPack { get; init; }
 
     public required IReadOnlyList<CodeFile> Files { get; init; }
 
@@ -48,23 +44,15 @@ internal sealed class CodeManifest : IBuiltInPayload<CodeManifest>
             writer.Write(CodeManifestProto.PathField, file.Path);
             writer.Write(CodeManifestProto.HashField, file.Hash);
             writer.Write(CodeManifestProto.LengthField, file.Length);
-            writer.Write(
-                file.Kind switch
-                {
-                    CodeFileKind.Symbols => CodeManifestProto.SymbolsPlatformField,
-                    CodeFileKind.OtherBuild => CodeManifestProto.OtherPlatformField,
-                    _ => CodeManifestProto.FilePlatformField,
-                },
-                file.Platform
-            );
+            writer.Write(CodeManifestProto.FilePlatformField, file.Platform);
         }
 
         if (IsPortable)
             writer.Write(CodeManifestProto.IsPortableField, IsPortable);
         if (NeedsProcessor)
             writer.Write(CodeManifestProto.NeedsProcessorField, NeedsProcessor);
-        if (CanPack)
-            writer.Write(CodeManifestProto.CanPackField, CanPack);
+        // For protocol 2: without it, a member fetches the files one by one.
+        writer.Write(CodeManifestProto.CanPackField, true);
     }
 
     static CodeManifest IBuiltInPayload<CodeManifest>.Read(PayloadReader reader)
@@ -78,7 +66,6 @@ internal sealed class CodeManifest : IBuiltInPayload<CodeManifest>
         long length = 0;
         bool isPortable = false;
         bool needsProcessor = false;
-        bool canPack = false;
         List<CodeFile> files = [];
         while (reader.Next(out int field))
         {
@@ -96,6 +83,7 @@ internal sealed class CodeManifest : IBuiltInPayload<CodeManifest>
                 case CodeManifestProto.LengthField:
                     length = reader.Read<long>();
                     break;
+                // For protocol 2: it ends the entries of symbols and of other builds with fields of their own.
                 case CodeManifestProto.FilePlatformField
                 or CodeManifestProto.SymbolsPlatformField
                 or CodeManifestProto.OtherPlatformField:
@@ -106,9 +94,6 @@ internal sealed class CodeManifest : IBuiltInPayload<CodeManifest>
                     break;
                 case CodeManifestProto.NeedsProcessorField:
                     needsProcessor = reader.Read<bool>();
-                    break;
-                case CodeManifestProto.CanPackField:
-                    canPack = reader.Read<bool>();
                     break;
                 default:
                     reader.Skip();
@@ -125,7 +110,6 @@ internal sealed class CodeManifest : IBuiltInPayload<CodeManifest>
             Entry = entry,
             IsPortable = isPortable,
             NeedsProcessor = needsProcessor,
-            CanPack = canPack,
             Files = files,
         };
     }

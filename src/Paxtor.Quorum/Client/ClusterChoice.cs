@@ -114,7 +114,7 @@ internal sealed partial class ClusterChoice(IReadOnlyList<VoterAddress> configur
             against = [];
         foreach (string name in configured.Select(static v => v.Name))
         {
-            // An older version does not name its voters. They are taken to be the configured ones.
+            // A voter that names no voters has no list yet. They are taken to be the configured ones.
             bool votes = status.VoterNames?.Contains(name, StringComparer.Ordinal) ?? true;
             bool isHeard = answers.TryGetValue(name, out Answer answer);
             if (answer.ClusterId == status.ClusterId || (answer.ClusterId == 0 && votes))

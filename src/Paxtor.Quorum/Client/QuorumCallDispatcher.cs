@@ -137,8 +137,7 @@ internal sealed class QuorumCallDispatcher(EventLoop loop, VoterSet voters, Quor
                 Fail(
                     call,
                     new InvalidStoreRequestException(
-                        RequestRouter.Explain(response.Message, voter.Name)
-                            ?? "The request violates a rule or a limit of the store."
+                        response.Message ?? "The request violates a rule or a limit of the store."
                     )
                 );
                 break;

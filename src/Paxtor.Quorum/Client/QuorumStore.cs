@@ -226,39 +226,23 @@ internal sealed partial class QuorumStore : ICoordinationStore, IStoreStatus, IN
     /// Asks the leader for the events of the cluster, and for the remaining times of the leases. On the loop.
     /// </summary>
     /// <param name="question">What the caller knows already.</param>
-    /// <returns>The report. Null if the voter runs an older version, which keeps no events.</returns>
     /// <exception cref="NoQuorumException">There is no quorum.</exception>
-    public async ValueTask<VoterReport?> ReadReportAsync(ReportQuestion question)
+    public async ValueTask<VoterReport> ReadReportAsync(ReportQuestion question)
     {
         ReportExchange exchange = new(question);
-        try
-        {
-            await Submit(CallKind.Report, null, default, default, refusal: null, exchange).Task;
-            return exchange.Answer;
-        }
-        catch (InvalidStoreRequestException)
-        {
-            return null;
-        }
+        await Submit(CallKind.Report, null, default, default, refusal: null, exchange).Task;
+        return exchange.Answer!;
     }
 
     /// <summary>Asks the leader for a page of a backup. On the loop.</summary>
     /// <param name="reader">A random number that identifies the backup.</param>
     /// <param name="previous">The previous page; null to have the leader capture its store.</param>
-    /// <returns>The page. Null if the leader, or a voter on the way to it, runs an older version.</returns>
     /// <exception cref="NoQuorumException">There is no quorum.</exception>
-    public async ValueTask<BackupPage?> ReadBackupPageAsync(ulong reader, BackupPage? previous)
+    public async ValueTask<BackupPage> ReadBackupPageAsync(ulong reader, BackupPage? previous)
     {
         BackupExchange exchange = new(reader, previous);
-        try
-        {
-            await Submit(CallKind.Backup, null, default, default, refusal: null, exchange).Task;
-            return exchange.Answer;
-        }
-        catch (InvalidStoreRequestException)
-        {
-            return null;
-        }
+        await Submit(CallKind.Backup, null, default, default, refusal: null, exchange).Task;
+        return exchange.Answer!;
     }
 
     /// <inheritdoc/>

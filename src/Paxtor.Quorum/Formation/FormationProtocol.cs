@@ -403,7 +403,7 @@ internal sealed class FormationProtocol
             return frame.State == FormationState.Promised || identity.State != FormationState.Formed ? founder : 0;
         }
 
-        ulong id = frame.MemberId != 0 ? frame.MemberId : founder; // an older version does not send its id
+        ulong id = frame.MemberId;
         ReadOnlySpan<byte> proven = from.ProvenKey.Span;
         ReadOnlySpan<byte> known = KeyOf(id).Span;
         bool isProven = known.IsEmpty

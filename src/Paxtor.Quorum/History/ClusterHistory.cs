@@ -211,8 +211,8 @@ internal sealed class ClusterHistory(string voter, StoreStateMachine machine, IS
             Join(lease, session.Node, at);
         }
 
-        // A large lease always ends as expired, also if it was revoked. Older leaders write no notes.
-        // ClusterEvent.IsLoss looks for " crashed." and " expired.", also in released versions.
+        // A large lease always ends as expired, also if it was revoked.
+        // ClusterEvent.IsLoss looks for " crashed." and " expired.".
         string text =
             isCrash == true ? $"{session.Node} has crashed."
             : isCrash == false ? $"{session.Node} ended its session."

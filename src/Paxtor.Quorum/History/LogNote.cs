@@ -8,7 +8,7 @@ namespace Paxtor.Quorum.History;
 
 /// <summary>
 /// A note in the log, for the events that voters keep. It is the deletion of a key that does not exist, so it changes
-/// nothing in the store. Voters of every version apply it in the same way, and older ones do not notice it.
+/// nothing in the store.
 /// </summary>
 internal sealed record LogNote
 {

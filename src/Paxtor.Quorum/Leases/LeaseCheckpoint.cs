@@ -10,8 +10,8 @@ namespace Paxtor.Quorum.Leases;
 /// message of store.proto, in a key that is attached to the lease. So it is deleted with the lease.
 /// </summary>
 /// <remarks>
-/// It is written by ordinary transactions, which voters of every version apply in the same way. A leader of an older
-/// version ignores the key, and answers renewals without deleting it. <see cref="Term"/> shows that.
+/// It is written by ordinary transactions. A stored log may have terms whose leader answered renewals without deleting
+/// the key. <see cref="Term"/> shows that.
 /// </remarks>
 /// <param name="Term">The term of the leader that recorded it.</param>
 /// <param name="Grant">The <see cref="LeaseRecord.Grant"/> to which it belongs.</param>

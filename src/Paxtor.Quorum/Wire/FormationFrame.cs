@@ -8,11 +8,8 @@ namespace Paxtor.Quorum.Wire;
 /// </summary>
 internal sealed record FormationFrame
 {
-    /// <summary>The version of the protocol between voters.</summary>
-    public const uint CurrentVersion = 1;
-
-    /// <summary>The version of the sender.</summary>
-    public uint Version { get; init; } = CurrentVersion;
+    /// <summary>For protocol 2: it rejects a frame without a version.</summary>
+    private const uint FixedVersion = 1;
 
     /// <summary>The name of the sender.</summary>
     public string Name { get; init; } = "";
@@ -29,12 +26,10 @@ internal sealed record FormationFrame
     /// <summary>The reason why the sender refuses the receiver; empty if it does not.</summary>
     public string Refusal { get; init; } = "";
 
-    /// <summary>
-    /// The Raft id under which the sender is a member. 0 if it is none yet, and in a frame of an older version.
-    /// </summary>
+    /// <summary>The Raft id under which the sender is a member. 0 if it is none yet.</summary>
     public ulong MemberId { get; init; }
 
-    /// <summary>The public key in the sender's data directory. Empty in a frame of an older version.</summary>
+    /// <summary>The public key in the sender's data directory.</summary>
     public ReadOnlyMemory<byte> PublicKey { get; init; }
 
     /// <summary>
@@ -71,7 +66,7 @@ internal sealed record FormationFrame
     /// <summary>Writes the whole frame.</summary>
     public void Write(ProtoWriter writer)
     {
-        new FormationProto(Version, Name, ClusterId.High, ClusterId.Low, State).Write(writer);
+        new FormationProto(FixedVersion, Name, ClusterId.High, ClusterId.Low, State).Write(writer);
         foreach (FormationVoter voter in Voters)
             new FormationVoterProto(voter.Name, voter.Id).Write(writer, FormationProto.VotersField);
         new FormationProto
@@ -96,8 +91,7 @@ internal sealed record FormationFrame
     {
         FormationProto frame = FormationProto.Read(message);
         if (
-            frame.Version is 0 or > int.MaxValue
-            || frame.Stage is < FormationState.Empty or > FormationState.Formed
+            frame.Stage is < FormationState.Empty or > FormationState.Formed
             || frame.Voters.Count > 64
             || frame.Refusal.Length > 4096
             || frame.Level < 0
@@ -109,7 +103,6 @@ internal sealed record FormationFrame
             throw new WireFormatException($"a formation frame of stage {(int)frame.Stage} has cluster id {cluster}");
         return new FormationFrame
         {
-            Version = (uint)frame.Version,
             Name = frame.Name,
             ClusterId = cluster,
             State = frame.Stage,

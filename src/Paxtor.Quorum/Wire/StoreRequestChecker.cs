@@ -167,7 +167,7 @@ internal ref struct StoreRequestChecker
                 );
         }
 
-        // Such a command would be in the log, where a voter of an older version exits at it.
+        // Such a command would be in the log, where no level of the member list allows it.
         if (writes && omitsValues)
             return Unsupported("omitting values in a transaction that writes");
         return (thenWrites < 2 || CheckBranch(TransactionProto.Read(bytes).Then))

@@ -49,10 +49,10 @@ internal readonly record struct VoterStatusFrame
     /// <summary>The number of leases in its store. Each node with a session has one.</summary>
     public int Leases { get; init; }
 
-    /// <summary>The size of its store. 0 in a frame of an older version.</summary>
+    /// <summary>The size of its store.</summary>
     public long StoredBytes { get; init; }
 
-    /// <summary>The size up to which its store takes claims of names. 0 in a frame of an older version.</summary>
+    /// <summary>The size up to which its store takes claims of names.</summary>
     public long NameBytesMax { get; init; }
 
     /// <summary>See <see cref="Voter.LocalVoterStatus.Problem"/>.</summary>
@@ -73,9 +73,7 @@ internal readonly record struct VoterStatusFrame
     /// </summary>
     public IReadOnlyList<VoterAddress>? Voters { get; init; }
 
-    /// <summary>
-    /// The voters of its own cluster, in its latest list. Null if it has none, and in a frame of an older version.
-    /// </summary>
+    /// <summary>The voters of its own cluster, in its latest list. Null if it has none.</summary>
     public IReadOnlyList<string>? VoterNames { get; init; }
 
     /// <summary>Whether it is a sole voter that serves nothing, because it has found another cluster.</summary>

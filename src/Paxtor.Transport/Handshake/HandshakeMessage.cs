@@ -89,7 +89,9 @@ internal sealed record Refusal(RefusalCode Code, string Text)
 #pragma warning disable CA1032, CA1064, RCS1194 // Only for this project, and always with a refusal.
 
 /// <summary>The handshake has failed for a reason that must be logged.</summary>
-internal sealed class HandshakeFailedException(Refusal refusal, bool byPeer) : Exception(refusal.Text)
+/// <remarks>The receiver of a refusal adds the remedy for another protocol, since protocol 1 sends none.</remarks>
+internal sealed class HandshakeFailedException(Refusal refusal, bool byPeer)
+    : Exception(refusal.Code == RefusalCode.Version ? $"{refusal.Text}. {NodeProtocol.Remedy}" : refusal.Text)
 {
     public Refusal Refusal => refusal;
 

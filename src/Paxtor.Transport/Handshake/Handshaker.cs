@@ -96,11 +96,7 @@ internal sealed class Handshaker(
                 );
                 await SecureAsDialerAsync(attempt, name, all.Skip(tried), either.Token).ConfigureAwait(false);
                 isSecured = true;
-                Hello hello = PeerTable.HelloTo(name, default, options) with
-                {
-                    Min = Hello.VersionOfNotices,
-                    IsForNotice = true,
-                };
+                Hello hello = PeerTable.HelloTo(name, default, options) with { IsForNotice = true };
                 await attempt.SendAsync(new(Hello: hello), either.Token).ConfigureAwait(false);
                 await ReadHelloAsync(attempt, name, either.Token).ConfigureAwait(false);
                 return await attempt.PrepareAsync(notice, either.Token).ConfigureAwait(false);
@@ -360,10 +356,10 @@ internal sealed class Handshaker(
         switch (failure)
         {
             case HandshakeFailedException { ByPeer: true } refused:
-                log.RefusedByPeer(remote, refused.Refusal.Text);
+                log.RefusedByPeer(remote, refused.Message);
                 break;
             case HandshakeFailedException refused:
-                log.Refused(remote, refused.Refusal.Text);
+                log.Refused(remote, refused.Message);
                 break;
             case TlsMismatchException:
                 log.HandshakeFailed(remote, failure.Message);
@@ -470,15 +466,15 @@ internal static class HelloCheck
     {
         if (hello.Magic != Hello.ExpectedMagic)
             return new Refusal(RefusalCode.Malformed, "it does not use the Paxtor protocol");
-        if (hello.Min > Hello.VersionMax || hello.Max < Hello.VersionMin || hello.Min > hello.Max)
-        {
+        if (!NodeProtocol.Accepts(hello.Protocol))
             return new Refusal(
                 RefusalCode.Version,
-                $"it supports versions {hello.Min} to {hello.Max} of the transport protocol, but '{options.LocalName}' "
-                    + $"supports {Hello.VersionMin} to {Hello.VersionMax}"
+                NodeProtocol.Mismatch(
+                    NodeName.IsValid(hello.Node) ? hello.Node : "?",
+                    hello.Protocol,
+                    options.LocalName
+                )
             );
-        }
-
         if (
             !NodeName.IsValidCluster(hello.Cluster)
             || !NodeName.IsValid(hello.Node)

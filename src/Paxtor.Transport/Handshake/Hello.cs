@@ -6,22 +6,12 @@ namespace Paxtor.Transport;
 /// <summary>The first message of a node in the handshake; see Protos/handshake.proto.</summary>
 internal sealed record Hello
 {
-    /// <summary>The range of protocol versions that this node supports.</summary>
-    public const int VersionMin = 1;
-
-    /// <inheritdoc cref="VersionMin"/>
-    public const int VersionMax = 2;
-
-    /// <summary>The first version with crash notices.</summary>
-    public const int VersionOfNotices = 2;
-
     public static readonly ulong ExpectedMagic = BinaryPrimitives.ReadUInt64LittleEndian("PAXTOR\r\n"u8);
 
     public ulong Magic { get; init; } = ExpectedMagic;
 
-    public int Min { get; init; } = VersionMin;
-
-    public int Max { get; init; } = VersionMax;
+    /// <summary>The sender's <see cref="NodeProtocol"/>.</summary>
+    public int Protocol { get; init; } = NodeProtocol.Current;
 
     public string Cluster { get; init; } = string.Empty;
 
@@ -54,8 +44,7 @@ internal sealed record Hello
         return new Hello
         {
             Magic = hello.Magic,
-            Min = hello.VersionMin,
-            Max = hello.VersionMax,
+            Protocol = hello.Protocol,
             Cluster = hello.Cluster,
             Node = hello.Node,
             Target = hello.Target,
@@ -72,8 +61,8 @@ internal sealed record Hello
         new HelloProto
         {
             Magic = Magic,
-            VersionMin = Min,
-            VersionMax = Max,
+            OldestProtocol = Protocol - 1,
+            Protocol = Protocol,
             Cluster = Cluster,
             Node = Node,
             Target = Target,

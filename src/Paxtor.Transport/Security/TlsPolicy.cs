@@ -65,12 +65,7 @@ internal readonly record struct TlsPolicy(SslProtocols Versions, bool LimitsSuit
     public TlsMismatchException Explain(AuthenticationException failure) =>
         new(
             $"TLS failed before the peer showed a certificate ({failure.GetBaseException().Message}); "
-                + (
-                    HasTls13
-                        ? $"both machines must allow {Requirement}"
-                        : "this platform has only TLS 1.2, and older releases of Paxtor require TLS 1.3: upgrade the "
-                            + $"peer. If it is up to date, both machines must allow {Requirement}"
-                ),
+                + $"both machines must allow {Requirement}",
             failure
         );
 

@@ -24,7 +24,7 @@ public readonly record struct LockMode
 
     /// <summary>Restores a mode from JSON. Public so that a <see cref="JsonSerializerContext"/> can call it.</summary>
     /// <param name="limit">See <see cref="Limit"/>.</param>
-    /// <param name="name">See <see cref="Name"/>. Older releases write none.</param>
+    /// <param name="name">See <see cref="Name"/>. Stored JSON may lack it.</param>
     /// <exception cref="JsonException">There is no such mode.</exception>
     [JsonConstructor]
     [EditorBrowsable(EditorBrowsableState.Never)]

@@ -30,7 +30,7 @@ internal sealed class NodeReporter(NodeRuntime node)
             string? problem =
                 node.Failure.Error is { } error ? error.Message
                 : now.Problem.Length > 0 ? now.Problem
-                : null;
+                : node.Services?.Sessions.ProtocolProblem;
             return new PaxtorNodeStatus(
                 node.Settings.Name,
                 now.Role,

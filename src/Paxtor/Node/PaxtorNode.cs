@@ -241,8 +241,6 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// <para>The backup is a linearizable snapshot of everything that does not belong to a session. A job that was
     /// running runs again after a restore. States in an <c>IStateStore</c> are not included, so back up that store
     /// separately. The call waits while another backup is being read.</para>
-    /// <para>Voters of older versions cannot take a snapshot. With them, the records may be from different moments if
-    /// they change during the call, and the node then logs a warning.</para>
     /// <para>The file gets its name only when it is complete and synced to disk.</para>
     /// </remarks>
     /// <param name="file">The new file. It must not exist.</param>

@@ -9,7 +9,7 @@ namespace Paxtor.Serialization;
 
 /// <summary>
 /// Reads the collections that System.Text.Json writes, but cannot read or reads reversed. It writes the same bytes, so
-/// stored states and older nodes need no change.
+/// stored states need no change.
 /// </summary>
 /// <param name="numbers">How the property or its class writes numbers; null as the options say.</param>
 /// <param name="reverses">Whether to read a stack reversed, for a class that turns it around itself.</param>

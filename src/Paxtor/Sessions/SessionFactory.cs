@@ -11,6 +11,7 @@ namespace Paxtor.Sessions;
 /// <summary>Establishes sessions: a lease, and under it the session's own key.</summary>
 /// <param name="store">The store.</param>
 /// <param name="encode">Returns the value for the session's key: a <see cref="SessionRecord"/>.</param>
+/// <param name="protocols">Checks the other sessions.</param>
 /// <param name="options">Validated options.</param>
 /// <param name="wake">Set when it may help to try again at once.</param>
 /// <param name="log">The log.</param>
@@ -18,6 +19,7 @@ namespace Paxtor.Sessions;
 internal sealed class SessionFactory(
     ICoordinationStore store,
     Func<byte[]> encode,
+    ProtocolCheck protocols,
     SessionOptions options,
     LoopAutoResetEvent wake,
     ILogger log
@@ -33,9 +35,12 @@ internal sealed class SessionFactory(
         new TimeSpan(Math.Min(options.LeaseExtension.Ticks, TimeSpan.TicksPerHour - options.TimeToLive.Ticks))
         + options.Grace
         + options.PauseAllowance;
+
+    /// <summary>The sessions to read with a new one. 1 once they may have been too large for one response.</summary>
+    private int firstKeys = ProtocolCheck.FirstKeys;
     private bool closed;
 
-    /// <summary>The store's denial of the last attempt, until the next one begins; otherwise null.</summary>
+    /// <summary>Why the last attempt was denied, until the next one begins; otherwise null.</summary>
     public PermissionDeniedException? Denial { get; private set; }
 
     /// <summary>Called when <see cref="Denial"/> has been set.</summary>
@@ -66,14 +71,19 @@ internal sealed class SessionFactory(
             catch (InvalidStoreRequestException e)
             {
                 SessionLogMessages.Refused(log, e.Message);
-                Denial = e as PermissionDeniedException;
-                if (Denial is not null)
-                    OnDenied?.Invoke();
+                if (e is PermissionDeniedException denial)
+                    Deny(denial);
                 await wake.WaitAsync(ForeignValuePause);
             }
         }
 
         return null;
+    }
+
+    private void Deny(PermissionDeniedException denial)
+    {
+        Denial = denial;
+        OnDenied?.Invoke();
     }
 
     /// <summary>Requests a lease. Null when another id must be tried.</summary>
@@ -120,10 +130,11 @@ internal sealed class SessionFactory(
         byte[] value = encode();
         StoreKey key = SessionRecord.KeyOf(lease);
         long retryUntil = sentAt + loop.Time.ToTimestamp((timeToLive - extension) / 2);
+        Operation others = ProtocolCheck.ReadFirst(firstKeys);
         Transaction transaction = new(
             [Compare.CreateIs(key, 0)],
-            [Operation.Get(WellKnownKeys.TokenBase), Operation.Put(key, value, lease)],
-            [Operation.Get(WellKnownKeys.TokenBase), Operation.Get(key)]
+            [Operation.Get(WellKnownKeys.TokenBase), Operation.Put(key, value, lease), others],
+            [Operation.Get(WellKnownKeys.TokenBase), Operation.Get(key), others]
         );
         try
         {
@@ -136,11 +147,22 @@ internal sealed class SessionFactory(
                 StoreRetry.ThrowDenial
             );
             if (result is null)
+            {
+                // etcd and PostgreSQL report a response that is too large for a write as an unknown outcome.
+                firstKeys = 1;
                 return null;
+            }
+
             // Another node may have chosen the same random id while the outcome of this grant was unknown.
             if (!result.Succeeded && !result.Results[1].First!.Value.Span.SequenceEqual(value))
                 return null;
             long fence = result.Succeeded ? result.Revision : result.Results[1].First!.ModRevision;
+            if (await protocols.FindAsync(result.Results[2].Items, firstKeys, fence) is { } other)
+            {
+                await StayOutAsync(lease, other);
+                return null;
+            }
+
             Session session = new(
                 loop,
                 store,
@@ -159,9 +181,14 @@ internal sealed class SessionFactory(
             session.Renewed(sentAt, timeToLive);
             return session;
         }
-        catch (LeaseNotFoundException)
+        catch (StoreException e) when (e is LeaseNotFoundException or NoQuorumException)
         {
             return null;
+        }
+        catch (InvalidStoreRequestException e) when (firstKeys > 1 && e is not PermissionDeniedException)
+        {
+            firstKeys = 1;
+            return await RegisterAsync(lease, sentAt, timeToLive);
         }
         catch (ForeignValueException e)
         {
@@ -171,6 +198,21 @@ internal sealed class SessionFactory(
         }
 
         bool IsWanted(long until) => !closed && loop.Time.GetTimestamp() < until;
+    }
+
+    /// <summary>
+    /// Withdraws a new session, and waits until that of another protocol has ended. Requests wait too while it may be
+    /// the session of a stopped node, and then fail.
+    /// </summary>
+    private async ValueTask StayOutAsync(LeaseId lease, KeyValue other)
+    {
+        await LeaseRevocation.TryAsync(store, lease, wake, () => !closed);
+        await protocols.WaitAsync(
+            other,
+            patience: (options.TimeToLive * 2) + extension,
+            onAlive: reason => Deny(new PermissionDeniedException(reason)),
+            () => !closed
+        );
     }
 
     /// <summary>Returns the number that is added to a revision to make a fencing token.</summary>

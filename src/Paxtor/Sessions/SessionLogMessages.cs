@@ -38,6 +38,9 @@ internal static partial class SessionLogMessages
     )]
     public static partial void Refused(ILogger log, string reason);
 
+    [LoggerMessage(985, LogLevel.Error, "{Reason}")]
+    public static partial void OtherProtocol(ILogger log, string reason);
+
     [LoggerMessage(105, LogLevel.Critical, "{Reason}")]
     public static partial void NoTokenBase(ILogger log, string reason);
 

@@ -27,6 +27,7 @@ internal sealed class SessionManager
     private readonly SessionOptions options;
     private readonly ISessionWatchdog watchdog;
     private readonly ILogger log;
+    private readonly ProtocolCheck protocols;
     private readonly SessionFactory factory;
     private readonly LoopAutoResetEvent wake;
     private readonly LoopCompletion<bool> ended;
@@ -62,7 +63,8 @@ internal sealed class SessionManager
         wake = new LoopAutoResetEvent(loop);
         ended = new LoopCompletion<bool>(loop);
         record = new SessionRecord(node, incarnation);
-        factory = new SessionFactory(store, () => record.Encode(), options, wake, log)
+        protocols = new ProtocolCheck(store, node, wake, log);
+        factory = new SessionFactory(store, () => record.Encode(), protocols, options, wake, log)
         {
             OnDenied = () => OnDenied?.Invoke(),
         };
@@ -81,7 +83,10 @@ internal sealed class SessionManager
     /// <summary>What applies to actors and singletons that have not chosen.</summary>
     public OnLost DefaultOnLost => options.OnLost;
 
-    /// <summary>Why the store denies this node a session, or null. Requests fail with it instead of waiting.</summary>
+    /// <inheritdoc cref="ProtocolCheck.Problem"/>
+    public string? ProtocolProblem => protocols.Problem;
+
+    /// <summary>Why this node is denied a session, or null. Requests fail with it instead of waiting.</summary>
     public PermissionDeniedException? Denial => factory.Denial;
 
     /// <summary>Called on the loop when the store has denied a session.</summary>

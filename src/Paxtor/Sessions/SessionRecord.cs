@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Wire;
+using Paxtor.Transport;
 
 namespace Paxtor.Sessions;
 
@@ -25,7 +26,7 @@ internal sealed record SessionRecord(string Node, long Incarnation)
     /// </summary>
     public IReadOnlyList<ulong> Classes { get; init; } = [];
 
-    /// <summary>The versions of those classes. Older nodes advertise none, and others only as many as fit.</summary>
+    /// <summary>The versions of those classes. A node advertises only as many as fit.</summary>
     public IReadOnlyList<ClassVersion> Versions { get; init; } = [];
 
     /// <summary>The secrets or authorities by which the node accepts others, each as its short id.</summary>
@@ -56,6 +57,9 @@ internal sealed record SessionRecord(string Node, long Incarnation)
     /// <summary>The name of the node's SignalR backplane. Empty when it has none.</summary>
     public string Backplane { get; init; } = "";
 
+    /// <summary>The node's <see cref="NodeProtocol"/>.</summary>
+    public int Protocol { get; init; } = NodeProtocol.Current;
+
     /// <summary>Returns the key of a session.</summary>
     public static StoreKey KeyOf(LeaseId lease) => Prefix.Append(lease.ToString());
 
@@ -72,6 +76,7 @@ internal sealed record SessionRecord(string Node, long Incarnation)
             Process = Process,
             TakesNoWork = TakesNoWork,
             Backplane = Backplane,
+            Protocol = Protocol,
         }.Write(writer);
         foreach (ClassVersion version in Versions)
             version.Write(writer, SessionProto.VersionsField);
@@ -100,6 +105,7 @@ internal sealed record SessionRecord(string Node, long Incarnation)
             Process = read.Process,
             TakesNoWork = read.TakesNoWork,
             Backplane = read.Backplane,
+            Protocol = read.Protocol != 0 ? read.Protocol : UnwrittenProtocolOf(read),
         };
     }
 
@@ -115,6 +121,13 @@ internal sealed record SessionRecord(string Node, long Incarnation)
             return false;
         }
     }
+
+    /// <summary>
+    /// Protocols 1 and 2 write no number. Only protocol 1 lists classes without a version, since that of
+    /// <c>Supervisor</c> always fits. Its nodes without classes cannot be told from those of protocol 2.
+    /// </summary>
+    private static int UnwrittenProtocolOf(in SessionProto read) =>
+        !read.Classes.IsEmpty && read.Versions.Count == 0 ? 1 : 2;
 
     private static ulong[] ReadClasses(ReadOnlySpan<byte> packed)
     {

@@ -93,8 +93,7 @@ public sealed class ClusterSingletonOptions
     /// that is lost with its node is retried immediately.</para>
     /// <para>At the limit, the run is recorded as failed, and the leader's <c>paxtor.singletons</c> health check is
     /// degraded until a run completes. The next due time runs normally.</para>
-    /// <para>While the store is too full for the job's history, or voters of an older release deny access to it,
-    /// retries are counted per node.</para>
+    /// <para>While the store is too full for the job's history, retries are counted per node.</para>
     /// </remarks>
     public int? MaxRetries { get; set; }
 

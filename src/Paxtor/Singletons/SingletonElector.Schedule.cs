@@ -174,7 +174,7 @@ internal sealed partial class SingletonElector
     /// <param name="hold">The ownership.</param>
     /// <param name="writer">The record of the singleton.</param>
     /// <param name="attempt">The last attempt.</param>
-    /// <param name="closed">The record of a scheduled run with an end, which stops older nodes too.</param>
+    /// <param name="closed">The record of a scheduled run with an end, which holds without a history.</param>
     private async ValueTask<bool> GiveUpAsync(
         LockHold hold,
         StateWriter writer,

@@ -51,11 +51,6 @@ internal readonly record struct StorePage(
                 KeyRange? rest = items.Length < limit ? null : After(items[^1].Key, range, store.Limits);
                 return new StorePage(result.Revision, result.Results[0].First, items, rest, limit);
             }
-            catch (InvalidStoreRequestException e) when (omitValuesOver != 0 && e is not PermissionDeniedException)
-            {
-                // The leader may have an older version.
-                omitValuesOver = 0;
-            }
             catch (InvalidStoreRequestException e) when (limit > 1 && e is not PermissionDeniedException)
             {
                 limit /= 2;

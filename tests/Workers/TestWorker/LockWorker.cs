@@ -31,7 +31,11 @@ internal static class LockWorker
             l.SetMinimumLevel(LogLevel.Warning).AddConsole(static o => o.LogToStandardErrorThreshold = LogLevel.Trace)
         );
         await using PaxtorNode node = await PaxtorNode.StartAsync(options, logging);
+        await ContendAsync(node, key);
+    }
 
+    public static async Task ContendAsync(PaxtorNode node, string key)
+    {
         // The work takes time. Workers that only take turns would use all processors while a test waits.
         using PeriodicTimer work = new(TimeSpan.FromMilliseconds(20));
         while (true)
@@ -56,14 +60,14 @@ internal static class LockWorker
             Tell(line);
             return Console.In.ReadLine();
         }
+    }
 
-        static void Tell(string line)
+    public static void Tell(string line)
+    {
+        lock (Console.Out)
         {
-            lock (Console.Out)
-            {
-                Console.Out.WriteLine(line);
-                Console.Out.Flush();
-            }
+            Console.Out.WriteLine(line);
+            Console.Out.Flush();
         }
     }
 }

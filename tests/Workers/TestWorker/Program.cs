@@ -35,6 +35,7 @@ await (
         "query" => QueryWorker.RunAsync(rest),
         "queue" => QueueWorker.RunAsync(rest),
         "singleton" => SingletonWorker.RunAsync(rest),
+        "upgrade" => UpgradeWorker.RunAsync(rest),
         _ => throw new ArgumentException($"There is no worker '{args[0]}'."),
     }
 );

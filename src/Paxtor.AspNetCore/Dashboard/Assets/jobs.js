@@ -77,7 +77,7 @@ const outcomes = {
 /** @param {Attempt} attempt */
 function outcomeOf({ begun, ended, outcome, isStopping }) {
   if (!begun) return h('span', { class: 'soft' }, 'Never');
-  // An older node records no outcome, and a newer one may record an unknown one.
+  // A run without a history has no outcome, and a newer node may record an unknown one.
   const [word, level] = (outcome && outcomes[outcome]) ?? ['Started', ''];
   if (isStopping) return [h('span', { class: 'bad' }, 'Told to stop'), ', still running after ', ago(begun)];
   if (outcome === 'running') return [word, ' for ', ago(begun)];

@@ -35,8 +35,8 @@ internal static class JobsCommand
     private const string ChangeExitCodes = """
 
 
-        Exit codes: 0 done; 64 usage error; 65 the store is full, or the job's leader runs an older version; 66 no such
-        job; 69 no quorum; 77 access denied for this credential; 78 invalid configuration.
+        Exit codes: 0 done; 64 usage error; 65 the store is full; 66 no such job; 69 no quorum; 77 access denied for
+        this credential; 78 invalid configuration.
         """;
 
     private const string RunDescription = """
@@ -52,7 +52,7 @@ internal static class JobsCommand
         The command returns once the order is durable. The run's stopping token is cancelled, and it is not retried.
         Until it returns, the job's status is "told to stop, still running". The schedule is unchanged.
 
-        Exit codes: 0 done; 64 usage error; 65 the job's leader runs an older version; 66 no such job, or no run in
+        Exit codes: 0 done; 64 usage error; 65 the job's leader cannot save its history; 66 no such job, or no run in
         progress; 69 no quorum; 77 access denied for this credential; 78 invalid configuration.
         """;
 

@@ -41,9 +41,9 @@ internal static class LocksCommand
 
         Requires the operator role. A lock held by a crashed node is released when its session expires.
 
-        Exit codes: 0 released; 64 usage error; 65 the owner's node is unreachable or runs an older version; 66 the lock
-        is not held; 69 no quorum; 75 the owner's node did not release the lock in time; 77 access denied for this
-        credential; 78 invalid configuration.
+        Exit codes: 0 released; 64 usage error; 65 the owner's node is unreachable; 66 the lock is not held; 69 no
+        quorum; 75 the owner's node did not release the lock in time; 77 access denied for this credential; 78 invalid
+        configuration.
 
         Examples:
           paxtor locks release nightly-report

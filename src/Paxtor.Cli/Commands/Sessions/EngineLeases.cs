@@ -12,7 +12,7 @@ internal static class EngineLeases
     /// <summary>etcd reports whole seconds.</summary>
     private static readonly TimeSpan Precision = TimeSpan.FromSeconds(1.5);
 
-    /// <summary>Reads the time that leases have left. Old voters, and those of huge clusters, omit some.</summary>
+    /// <summary>Reads the time that leases have left. The voters of huge clusters omit some.</summary>
     public static async Task<IReadOnlyDictionary<long, TimeSpan>> ReadAsync(PaxtorNode node, params LeaseId[] leases) =>
         await node.OnStoreAsync(ValueTask.FromResult).ConfigureAwait(false) switch
         {

@@ -14,7 +14,7 @@ internal static class SessionsCommand
     private const string Description = """
         Lists the sessions of the nodes, with the locks that they hold or await.
 
-        A node whose setting TakesWork is false is marked.
+        Nodes work together if their protocols are at most one apart. A node whose setting TakesWork is false is marked.
 
         Exit codes: 0 listed; 64 usage error; 69 no quorum; 78 invalid configuration.
 
@@ -64,15 +64,24 @@ internal static class SessionsCommand
                 Session = s.Lease.ToString(),
                 s.Locks,
                 SecondsLeft = left.TryGetValue(s.Lease.Value, out TimeSpan time) ? (long?)time.TotalSeconds : null,
+                s.Record?.Protocol,
                 TakesNoWork = s.Record?.TakesNoWork == true,
             });
             if (call.Get(json))
                 Output.Json(rows);
             else
                 Output.Table([
-                    ["NODE", "SESSION", "LOCKS", "SECONDS LEFT", "NOTE"],
+                    ["NODE", "SESSION", "LOCKS", "SECONDS LEFT", "PROTOCOL", "NOTE"],
                     .. rows.Select(static r =>
-                        new[] { r.Node ?? "?", r.Session, $"{r.Locks}", $"{r.SecondsLeft}", Note(r.TakesNoWork) }
+                        new[]
+                        {
+                            r.Node ?? "?",
+                            r.Session,
+                            $"{r.Locks}",
+                            $"{r.SecondsLeft}",
+                            $"{r.Protocol}",
+                            Note(r.TakesNoWork),
+                        }
                     ),
                 ]);
             // That of the node's status lags behind.

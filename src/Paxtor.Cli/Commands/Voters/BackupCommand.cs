@@ -18,8 +18,7 @@ internal static class BackupCommand
         cluster can no longer be started. 'paxtor restore' creates a new cluster from the file. Locks and sessions are
         not included, because they belong to running nodes.
 
-        The backup is a point-in-time snapshot, also of a busy cluster. Voters of older versions cannot take one: the
-        command then warns if the data changed while it was read.
+        The backup is a point-in-time snapshot, also of a busy cluster.
 
         With --data, choose the voter with the most recent log (the LOG column of 'paxtor status'). Other voters may be
         missing the latest changes.
@@ -61,8 +60,6 @@ internal static class BackupCommand
                     .ConfigureAwait(false);
                 backup.Write(path);
                 revision = backup.State.Revision;
-                if (!backup.IsOneMoment)
-                    Output.Warn($"the backup {path} {StoreBackup.MixedMoments}");
             }
 
             await Console.Out.WriteLineAsync($"Backed up revision {revision} to {path}.").ConfigureAwait(false);

@@ -46,7 +46,7 @@ internal sealed class JobRequest : IBuiltInPayload<JobRequest>
     /// <summary>See <see cref="JobOptions.Timeout"/>.</summary>
     public TimeSpan? Timeout { get; init; }
 
-    /// <summary>The cultures of the code that started it. Null from a member that does not send them.</summary>
+    /// <summary>The cultures of the code that started it. Null if it has none.</summary>
     public JobCulture? Culture { get; init; }
 
     /// <summary>
@@ -110,9 +110,7 @@ internal sealed class JobRequest : IBuiltInPayload<JobRequest>
             Labels = labels.Split(',', StringSplitOptions.RemoveEmptyEntries),
             IsAlone = reader.Find<bool>(JobRequestProto.IsAloneField),
             MayBeGivenBack = reader.Find<bool>(JobRequestProto.MayBeGivenBackField),
-            IsBatched =
-                reader.Find<bool>(JobRequestProto.IsSentAheadField)
-                || reader.Find<bool>(JobRequestProto.IsBatchedField),
+            IsBatched = reader.Find<bool>(JobRequestProto.IsSentAheadField),
             Timeout = reader.Find<TimeSpan?>(JobRequestProto.TimeoutField),
             Culture = reader.Find<byte[]?>(JobRequestProto.CultureField) is { } culture ? JobCulture.Of(culture) : null,
         };

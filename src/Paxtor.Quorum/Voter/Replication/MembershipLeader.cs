@@ -137,18 +137,16 @@ internal sealed partial class MembershipLeader(
         }
 
         QuorumMembers members = Current;
-
-        // An older program has no key, so it must be named before the key is checked.
-        string? refusal = FindOldProgram(members, command);
-        if (refusal is null && FindDenial(command, members, origin) is { } denial)
+        if (FindDenial(command, members, origin) is { } denial)
         {
             responder.Answer(origin, ResponseStatus.Denied, denial);
             return;
         }
 
-        if (refusal is null && command.SeenIndex != raft.ConfigurationIndex)
-            refusal = "The membership has changed since you read it. Check it again, then repeat the command.";
-        refusal ??= TryApply(command, members, out members);
+        string? refusal =
+            command.SeenIndex != raft.ConfigurationIndex
+                ? "The membership has changed since you read it. Check it again, then repeat the command."
+                : TryApply(command, members, out members);
         if (refusal is null && command.ChangesGoal && LeavesFounderBehind(members))
             refusal = VoterRefusals.FoundsAlone(options.Name);
         if (refusal is not null)
@@ -449,34 +447,6 @@ internal sealed partial class MembershipLeader(
         )
             return "Only a voter may change the membership. Run the command on a voter, with its data directory "
                 + "(--data).";
-        return null;
-    }
-
-    /// <summary>
-    /// Names a member that does not know changes of members, or may not: it would count by its settings.
-    /// </summary>
-    private string? FindOldProgram(QuorumMembers members, MembershipCommand command)
-    {
-        if (members.Level > 0)
-            return null;
-        foreach (QuorumMember member in members.Members)
-        {
-            if (member.Id == raft.Id)
-                continue;
-            if (connections.Voter(member.Id) is { IsConnected: true, Formation: { } frame })
-            {
-                if (frame.Level == 0)
-                    return RequestRouter.TooOld(member.Name);
-                continue;
-            }
-
-            // A dead member that goes need not be updated.
-            bool stays = command.Voters?.Contains(member.Name) ?? member.Name != command.Replaced;
-            if (stays)
-                return $"{member.Name} is not connected, and may run an older version, which does not support "
-                    + "membership changes. Start it first, or replace it.";
-        }
-
         return null;
     }
 

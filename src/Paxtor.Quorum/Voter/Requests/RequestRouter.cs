@@ -25,9 +25,6 @@ internal sealed class RequestRouter(
     /// <summary>The maximum time-out of a request. Longer ones are reduced to it.</summary>
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
 
-    /// <summary>The answer to a request that only a newer version knows. Released versions have this text.</summary>
-    private const string UnknownOperation = "This version knows no operation";
-
     private readonly RequestsAwaitingLeader held = new(responder);
     private readonly ForwardedRequests forwards = new(options.MaxRequests, clock.GetTimestamp());
     private long leaderlessSince = clock.GetTimestamp();
@@ -35,17 +32,6 @@ internal sealed class RequestRouter(
 
     /// <summary>The number of requests that are forwarded or wait for a leader.</summary>
     public int Waiting => held.Count + forwards.Count;
-
-    /// <summary>The message about a voter with a version that has no list of members.</summary>
-    public static string TooOld(string voter) =>
-        $"{voter} runs an older version, which cannot show or change the membership. Upgrade it first.";
-
-    /// <summary>
-    /// Returns the message of an answer. If the voter does not know the operation, the message names it. Only people
-    /// who ask about the members see it: reports and backups do without the operation.
-    /// </summary>
-    public static string? Explain(string? message, string voter) =>
-        message?.StartsWith(UnknownOperation, StringComparison.Ordinal) == true ? TooOld(voter) : message;
 
     /// <summary>Handles a request.</summary>
     public void OnRequest(PeerConnection from, in RequestFrame frame)
@@ -58,7 +44,7 @@ internal sealed class RequestRouter(
                 from,
                 frame.Id,
                 ResponseStatus.Invalid,
-                $"{UnknownOperation} {(int)frame.Operation}.",
+                $"{options.Name} knows no operation {(int)frame.Operation}.",
                 default
             );
             return;
@@ -162,7 +148,7 @@ internal sealed class RequestRouter(
         )
             Hold(forwarded); // it did nothing, so the next leader may get it
         else
-            responder.Answer(forwarded.Origin, frame.Status, Explain(frame.Message, from.Name), frame.Payload);
+            responder.Answer(forwarded.Origin, frame.Status, frame.Message, frame.Payload);
     }
 
     /// <summary>

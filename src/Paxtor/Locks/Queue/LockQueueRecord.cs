@@ -27,10 +27,10 @@ internal readonly record struct LockQueueRecord(Pid Pid, long AskedAtMs, long Ac
     /// <summary>See <see cref="LockQueueEntry.Call"/>.</summary>
     public string? Call { get; init; }
 
-    /// <summary>See <see cref="LockOptions.IsStandby"/>. Only informational; older nodes do not set it.</summary>
+    /// <summary>See <see cref="LockOptions.IsStandby"/>. Only informational.</summary>
     public bool IsStandby { get; init; }
 
-    /// <summary>A singleton's application and class, separated by a slash. Older nodes do not set it.</summary>
+    /// <summary>A singleton's application and class, separated by a slash.</summary>
     public string? Singleton { get; init; }
 
     /// <summary>Encodes it in a writer, whose earlier content is lost.</summary>

@@ -10,7 +10,7 @@ namespace Paxtor.Names;
 /// one for states is almost used up, it chooses idle processes with a durable state that make room.
 /// </summary>
 /// <remarks>
-/// Voters report how full their store is. Other engines and older voters do not. The size of an etcd database would not
+/// Voters report how full their store is. Other engines do not. The size of an etcd database would not
 /// help either: it is mostly history, which a release makes longer. There, the share is that of the embedded engine,
 /// and only claims count, as if all nodes with a class had as many of its names as this one.
 /// </remarks>

@@ -137,7 +137,7 @@ internal sealed class NameBalancer(NameService service, SessionManager sessions)
         return takers;
     }
 
-    /// <returns>Null when the node does not reply. It may run an older version.</returns>
+    /// <returns>Null when the node does not reply.</returns>
     private async ValueTask<NameTaker?> AskAsync(Member member)
     {
         try

@@ -166,14 +166,6 @@ internal sealed class NameResolver(NameService service)
         TimeSpan timeout = ReplyTimeoutOf(request.StartTimeout);
         try
         {
-            // A pause follows if the node was asked because it has the name: the next one would only name it again.
-            if (
-                !isKnown
-                && member is not null
-                && method is not null
-                && !await Versions.Probes.MayHaveAsync(member, method, ReplyTimeout)
-            )
-                return node != resolution.Owner?.Name;
             service.HostedCounts.Asked(node);
             Action<Pid>? onReserved =
                 resolution.First.TakesReserved && !service.Host.Forwarding.MayHaveMail(spec.Key)

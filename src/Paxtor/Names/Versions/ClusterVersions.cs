@@ -6,8 +6,7 @@ namespace Paxtor.Names;
 
 /// <summary>Says which nodes can run an actor while they have different versions of its class.</summary>
 /// <remarks>
-/// A node that advertises no version of a class counts as capable, unless <see cref="MethodProbes"/> has found that it
-/// is not. It runs an older release of Paxtor, or has more methods than it may advertise.
+/// A node that advertises no version of a class, because it has more methods than fit, counts as capable.
 /// </remarks>
 [OnLoop]
 internal sealed class ClusterVersions
@@ -25,10 +24,7 @@ internal sealed class ClusterVersions
         ProcessDeclarations declarations = service.Runtime.Declarations;
         ContractDefinition[] contracts = [.. declarations.All.SelectMany(static d => d.Contracts).Distinct()];
         own = declarations.All.ToDictionary(static d => d.Name, d => Describe(d, contracts), StringComparer.Ordinal);
-        Probes = new MethodProbes(service);
     }
-
-    public MethodProbes Probes { get; }
 
     /// <summary>Whether a version of a class has a method, or is not known. For warm calls, on any thread.</summary>
     /// <param name="version">The version.</param>
@@ -93,7 +89,7 @@ internal sealed class ClusterVersions
 
     /// <summary>Whether a member's class is known to lack a method. 0 stands for no method.</summary>
     public bool Lacks(Member member, string className, uint method) =>
-        method != 0 && (Of(member, className) is { } version ? !version.Has(method) : Probes.Lacks(member, method));
+        method != 0 && Of(member, className)?.Has(method) == false;
 
     /// <summary>Whether a member can read a version of the state, as far as is known.</summary>
     public bool Reads(Member? member, string className, int stateVersion) =>
@@ -101,13 +97,13 @@ internal sealed class ClusterVersions
 
     /// <summary>Whether a member has all methods that a class has on this node, as far as is known.</summary>
     public bool HasOwnMethods(Member member, string className) =>
-        Of(member, className)?.HasAllOf(own[className]) ?? !Probes.LacksAny(member, own[className]);
+        Of(member, className)?.HasAllOf(own[className]) ?? true;
 
     /// <summary>Whether a node may get an actor of this node although nothing makes the actor leave.</summary>
     public bool IsAsGood(string node, Activation name) =>
         service.Members.Find(node) is { } member
         && HasOwnMethods(member, name.Request.Class)
-        // It could not come back from a node that knows nothing of versions.
+        // It could not come back from a node that advertises no version.
         && (!name.Request.HasMovedForMethod || Of(member, name.Request.Class) is not null);
 
     /// <summary>Returns the best nodes for the next activation of an actor that has left this node.</summary>

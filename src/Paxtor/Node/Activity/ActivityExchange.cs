@@ -8,7 +8,7 @@ namespace Paxtor.Node;
 /// <remarks>
 /// Every node has connections to the voters. So a voter passes on a question for a node without a connection to the one
 /// that asks, and passes the answer back. That opens no connection, and also works for a viewer and for nodes that do
-/// not listen. Older nodes ignore the frames.
+/// not listen.
 /// </remarks>
 [OnLoop]
 internal sealed class ActivityExchange(Remoting remoting, ActivityRecorder recorder) : IActivityHandler
@@ -100,7 +100,7 @@ internal sealed class ActivityExchange(Remoting remoting, ActivityRecorder recor
                 .Select(m => remoting.LinkOf(m.Name))
                 .OfType<NodeLink>()
                 .Where(static link => link.IsConnected)
-                // Those that have answered come first: an older voter passes nothing on.
+                // Those that have answered come first: a stalled voter passes nothing on.
                 .OrderBy(link => IsStale(link.Name)),
         ];
         int place = 0;

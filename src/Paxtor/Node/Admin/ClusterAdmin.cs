@@ -39,7 +39,7 @@ internal sealed class ClusterAdmin(PaxtorNode node, NodeSettings settings, Func<
     /// <exception cref="NodeUnreachableException">
     /// The owner's node cannot be reached. The lock is held as before.
     /// </exception>
-    /// <exception cref="ContractException">The owner's node runs an older version.</exception>
+    /// <exception cref="ContractException">The owner's node uses another serializer.</exception>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
     /// <exception cref="TimeoutException">
     /// The owner's node has not released the lock in time. It may do so later.
@@ -63,7 +63,7 @@ internal sealed class ClusterAdmin(PaxtorNode node, NodeSettings settings, Func<
     /// The node has no session or cannot be reached, or has ended meanwhile.
     /// </exception>
     /// <exception cref="ContractException">
-    /// Some names stay, because no other node takes them. Or the node runs an older version.
+    /// Some names stay, because no other node takes them. Or the node uses another serializer.
     /// </exception>
     public Task<int> MoveNamesAsync(string name, CancellationToken cancellationToken = default) =>
         node.OnStoreAsync(_ => runtime().Services.Commands!.MoveNamesAsync(name)).WaitAsync(cancellationToken);

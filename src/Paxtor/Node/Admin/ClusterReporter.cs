@@ -19,17 +19,20 @@ internal sealed partial class ClusterReporter(string node, PeerAccess access, IL
     private ReportQuestion known;
 
     /// <summary>See <see cref="ClusterAdmin.GetReportAsync"/>.</summary>
-    public async ValueTask<ClusterReport> ReadAsync(ICoordinationStore store, MemberHistory? history) =>
-        history is not null ? ClusterReport.Empty with { Events = [.. history.Read().Select(Show)] }
-        : await AskAsync(store) is { } report
-            ? new ClusterReport(shown, report.Sessions.ToDictionary(static s => s.Lease, static s => s.Left))
-        : ClusterReport.Empty;
+    public async ValueTask<ClusterReport> ReadAsync(ICoordinationStore store, MemberHistory? history)
+    {
+        if (history is not null)
+            return ClusterReport.Empty with { Events = [.. history.Read().Select(Show)] };
+        ReportQuestion question = known;
+        VoterReport report = await ((QuorumStore)store).ReadReportAsync(question);
+        Merge(question, report);
+        return new ClusterReport(shown, report.Sessions.ToDictionary(static s => s.Lease, static s => s.Left));
+    }
 
     /// <summary>See <see cref="ClusterAdmin.RecordAsync"/>.</summary>
     public async ValueTask<bool> RecordAsync(ICoordinationStore store, MemberHistory? history, string change)
     {
-        // Voters of older versions would not notice the note.
-        if (await AskAsync(store) is not null)
+        if (history is null)
         {
             await store.CommitAsync(new LogNote { Node = node, Text = change }.ToTransaction());
             return true;
@@ -38,21 +41,9 @@ internal sealed partial class ClusterReporter(string node, PeerAccess access, IL
         if (access.Role == AccessRole.Viewer)
             throw new PermissionDeniedException(KeyAccess.ViewerOnlyReads(node));
         string clean = LogNote.Clean(change);
-        history?.Add(node, clean);
+        history.Add(node, clean);
         LogChange(auditLog, node, access.ToString(), clean);
         return true;
-    }
-
-    /// <summary>Returns the report of the leader. Null if it keeps none.</summary>
-    private async ValueTask<VoterReport?> AskAsync(ICoordinationStore store)
-    {
-        if (store is not QuorumStore quorum)
-            return null;
-        ReportQuestion question = known;
-        VoterReport? report = await quorum.ReadReportAsync(question);
-        if (report is not null)
-            Merge(question, report);
-        return report;
     }
 
     /// <summary>Adds the events of a report. Several questions may be open, also to different leaders.</summary>

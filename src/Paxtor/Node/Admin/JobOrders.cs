@@ -72,15 +72,13 @@ internal static class JobOrders
             if (
                 runs
                 && (
-                    stored.Job.Stop == RunStop.Unwatched
-                    || stored.Job.Runs is not [{ Outcome: ScheduledJobOutcome.Running } open, ..]
+                    stored.Job.Runs is not [{ Outcome: ScheduledJobOutcome.Running } open, ..]
                     || open.Node != stored.Leader
                 )
             )
                 throw new ContractException(
-                    $"The run of the job {key} cannot be cancelled: its node {stored.Leader} runs an older release "
-                        + "of Paxtor, or cannot save the job's history. To stop the run, pause the job and restart "
-                        + "that node."
+                    $"The run of the job {key} cannot be cancelled: its node {stored.Leader} cannot save the job's "
+                        + "history. To stop the run, pause the job and restart that node."
                 );
             return runs ? stored.Job.WithStop(RunStop.Cancelled) : stored.Job;
         });

@@ -187,7 +187,7 @@ internal sealed class NodeCommands(
                 Evacuation.End();
                 return new CommandResult(CommandOutcome.Done);
             default:
-                return new CommandResult(CommandOutcome.Unknown);
+                return new CommandResult(CommandOutcome.Unknown, $"{node} does not know this command. Upgrade it.");
         }
     }
 
@@ -219,8 +219,7 @@ internal sealed class NodeCommands(
         return result.Outcome switch
         {
             CommandOutcome.Denied => throw new AccessDeniedException(result.Text),
-            CommandOutcome.Unknown when result.Text.Length > 0 => throw new ContractException(result.Text),
-            CommandOutcome.Unknown => throw TooOld(command.Node),
+            CommandOutcome.Unknown => throw new ContractException(result.Text),
             CommandOutcome.Failed => throw new CallInterruptedException(
                 new Pid(command.Node, 0, 0),
                 ExitReason.Custom(result.Text)
@@ -249,7 +248,7 @@ internal sealed class NodeCommands(
             }
             catch (Exception e) when (e is NodeUnreachableException or ContractException)
             {
-                // It has ended, or runs an older version.
+                // It has ended, or uses another serializer.
             }
         }
 
@@ -261,19 +260,6 @@ internal sealed class NodeCommands(
         CancellationToken left = services.Members!.Find(to)?.Left ?? CancellationToken.None;
         try
         {
-            // An older node does not reply to a command. So it is first asked something that each version knows.
-            uint version = Remoting.LinkOf(to) is { Epoch: not 0 } link
-                ? link.Version
-                : await Remoting.RequestOnLoopAsync(
-                    to,
-                    "The version request",
-                    static (writer, id) => new WhereIsFrame(id.Index, id.Version, "").Write(writer),
-                    static (in ReplyFrame _, NodeLink from) => from.Version,
-                    timeout,
-                    left
-                );
-            if (version < HelloFrame.WithCommands)
-                throw TooOld(to);
             return await Remoting.RequestOnLoopAsync(
                 to,
                 command,
@@ -369,9 +355,6 @@ internal sealed class NodeCommands(
             ? null
             : $"'{node}' has the credential of a {access}, but only nodes with an operator credential may release the "
                 + "locks of other owners and move actors.";
-
-    private static ContractException TooOld(string node) =>
-        new($"{node} runs an older version of Paxtor, which does not support this command. Upgrade it first.");
 
     private static void Reply(ReplyAddress address, CommandResult result)
     {

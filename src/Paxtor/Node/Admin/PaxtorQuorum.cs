@@ -37,9 +37,6 @@ public sealed class PaxtorQuorum
     /// <summary>Reads the members from the leader.</summary>
     /// <param name="cancellationToken">Cancels the call.</param>
     /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
-    /// <exception cref="QuorumChangeException">
-    /// The leader runs an older version, which has no list of members.
-    /// </exception>
     /// <exception cref="InvalidOperationException">
     /// The node has not started, or does not use the embedded quorum.
     /// </exception>
@@ -289,10 +286,6 @@ public sealed class PaxtorQuorum
         catch (StoreException e) when (e is not OutcomeUnknownException && StoreErrors.HasPublic(e))
         {
             throw StoreErrors.ToPublic(e);
-        }
-        catch (InvalidStoreRequestException e) when (command is null)
-        {
-            throw new QuorumChangeException(e.Message); // the leader runs an older version
         }
     }
 

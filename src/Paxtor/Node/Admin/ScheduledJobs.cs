@@ -126,17 +126,12 @@ internal sealed class ScheduledJobs : IScheduledJobs
         CancellationToken cancellationToken
     )
     {
-        (StoredScheduledJob stored, _) = await FindAsync(key, cancellationToken).ConfigureAwait(false);
+        await FindAsync(key, cancellationToken).ConfigureAwait(false);
         OperatorAudit audit = node.Admin.Audit(user);
         string change = $"{verb} the job {key}";
         // PostgreSQL and etcd would not check this.
         if (KeyAccess.Refuse(node.LockService!.Access, node.Name, key) is { } denied)
             await audit.DenyAsync(change, denied, cancellationToken).ConfigureAwait(false);
-        if (stored is { Item: null, Leader: { } leader } && !registered.ContainsKey(key))
-            throw new ContractException(
-                $"The job {key} is unchanged: its leader {leader} keeps no record of it, and would ignore the change. "
-                    + "Upgrade Paxtor on the voters and on all nodes that register the job, then retry."
-            );
         Task<T> OrderAsync() => node.OnStoreAsync(store => order(store, key)).WaitAsync(cancellationToken);
         return await audit.RunOnKeyAsync(change, key, OrderAsync, cancellationToken).ConfigureAwait(false);
     }

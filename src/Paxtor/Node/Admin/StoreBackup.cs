@@ -12,12 +12,6 @@ namespace Paxtor.Node;
 /// <summary>A backup of a running cluster, taken as its client.</summary>
 internal sealed partial class StoreBackup(StoreSnapshot state, DateTimeOffset takenAt, bool isOneMoment)
 {
-    /// <summary>What to tell the user about a backup of the embedded quorum that may not be one moment.</summary>
-    public const string MixedMoments =
-        "may not be a point-in-time snapshot, because a voter runs an older version and the store changed while it was "
-        + "read. It can lack jobs, and its states can be from different moments. Upgrade all voters, or stop the "
-        + "application, and take another backup.";
-
     /// <summary>What to tell the user about a backup that cannot begin yet.</summary>
     public const string Waits = "waits, because the leader is serving another backup.";
 
@@ -36,8 +30,6 @@ internal sealed partial class StoreBackup(StoreSnapshot state, DateTimeOffset ta
             );
         StoreBackup backup = await ReadAsync(node, () => LogWaiting(node.Log), cancellationToken).ConfigureAwait(false);
         backup.Write(file);
-        if (!backup.IsOneMoment)
-            LogMixedMoments(node.Log, file);
         return backup.State.Revision;
     }
 
@@ -103,9 +95,6 @@ internal sealed partial class StoreBackup(StoreSnapshot state, DateTimeOffset ta
             return null; // The backup keeps the record as it is. No node can read it, so none could handle a reminder.
         }
     }
-
-    [LoggerMessage(EventId = 695, Level = LogLevel.Warning, Message = "The backup {File} " + MixedMoments)]
-    private static partial void LogMixedMoments(ILogger logger, string file);
 
     [LoggerMessage(EventId = 696, Level = LogLevel.Warning, Message = "The backup " + Waits)]
     private static partial void LogWaiting(ILogger logger);

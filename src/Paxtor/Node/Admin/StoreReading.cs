@@ -43,15 +43,14 @@ internal sealed record StoreReading(List<KeyValue> Records, long Revision, bool 
         CancellationToken cancellationToken
     )
     {
-        StoreReading? captured = store is QuorumStore quorum
+        return store is QuorumStore quorum
             ? await ReadCaptureAsync(quorum, onWait, cancellationToken)
-            : null;
-        return captured ?? await ScanAsync(store);
+            : await ScanAsync(store);
     }
 
-    /// <summary>Reads what the leader captures. Returns null if a voter runs a version that cannot do that.</summary>
+    /// <summary>Reads what the leader captures.</summary>
     [OnLoop]
-    private static async ValueTask<StoreReading?> ReadCaptureAsync(
+    private static async ValueTask<StoreReading> ReadCaptureAsync(
         QuorumStore store,
         Action? onWait,
         CancellationToken cancellationToken
@@ -66,7 +65,7 @@ internal sealed record StoreReading(List<KeyValue> Records, long Revision, bool 
         while (interruptions < InterruptionsMax)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            BackupPage? page;
+            BackupPage page;
             try
             {
                 page = await store.ReadBackupPageAsync(reader, previous);
@@ -78,8 +77,6 @@ internal sealed record StoreReading(List<KeyValue> Records, long Revision, bool 
                 continue;
             }
 
-            if (page is null)
-                return null;
             records.AddRange(page.Keys.Where(IsNeeded));
             switch (page.Status)
             {

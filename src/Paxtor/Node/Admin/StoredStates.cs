@@ -135,22 +135,17 @@ internal sealed class StoredStates(PaxtorNode node)
             if (found is null)
                 return [];
             if (address.IsSingleton)
-                return [Operation.Delete(found.Key), .. await DeleteJobAsync(store, address.Key)];
+                return
+                [
+                    Operation.Delete(found.Key),
+                    Operation.Delete(JobKeys.Record(address.Key)),
+                    Operation.Delete(JobKeys.Signal(address.Key)),
+                ];
             StoreKey? wake = await FindWakeAsync(store, address.Key, found);
             return wake is { } key
                 ? [Operation.Delete(found.Key), Operation.Delete(key)]
                 : [Operation.Delete(found.Key)];
         });
-
-    /// <summary>Deletes only the keys of a job that exist, since older voters deny these keys to members.</summary>
-    [OnLoop]
-    private static async ValueTask<Operation[]> DeleteJobAsync(ICoordinationStore store, LockKey job)
-    {
-        TransactionResult read = await store.CommitAsync(
-            Transaction.Of(Operation.Get(JobKeys.Record(job)), Operation.Get(JobKeys.Signal(job)))
-        );
-        return [.. read.Results.SelectMany(static r => r.Items).Select(static i => Operation.Delete(i.Key))];
-    }
 
     /// <summary>Returns the key that wakes a name for the reminders in its record; null for none.</summary>
     [OnLoop]

@@ -59,7 +59,7 @@ internal sealed class ExceptionChain(IPayloadSerializer serializer, ILogger log,
 
     /// <summary>Returns the inner exception for an error reply, until <see cref="Open"/>. Also on the loop.</summary>
     /// <param name="fault">The exception without its values.</param>
-    /// <param name="bytes">The result of <see cref="Write(Exception)"/>. Older nodes send none.</param>
+    /// <param name="bytes">The result of <see cref="Write(Exception)"/>, or none.</param>
     /// <param name="near">The assembly of the contract, or null.</param>
     public RemoteFaultException Defer(FaultInfo fault, ReadOnlySpan<byte> bytes, Assembly? near)
     {

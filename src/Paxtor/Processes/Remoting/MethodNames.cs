@@ -37,7 +37,7 @@ internal sealed class UnknownMethodNames
 
     private readonly Dictionary<ulong, string> names = [];
 
-    /// <summary>Returns the name of a frame's method, or its number if the sender is too old to name it.</summary>
+    /// <summary>Returns the name of a frame's method, or its number if the name is not known.</summary>
     public string Of(in CallFrame frame)
     {
         if (frame.MethodName is { Length: > 0 and <= MaxChars } sent)

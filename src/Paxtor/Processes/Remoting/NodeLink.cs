@@ -275,9 +275,6 @@ internal sealed class NodeLink : LoopItem
     /// </summary>
     public bool HasSignalled { get; set; }
 
-    /// <summary>The version of the other node's frames. Valid while <see cref="Epoch"/> is not 0.</summary>
-    public uint Version { get; set; }
-
     /// <summary>What the other node's credential allows.</summary>
     public PeerAccess Access { get; private set; } = PeerAccess.Full;
 
@@ -285,9 +282,8 @@ internal sealed class NodeLink : LoopItem
     public void OnReceived(int frameBytes) => received += sizeof(int) + frameBytes;
 
     /// <summary>Called when the other side has sent its hello. Frames can be sent now.</summary>
-    public void OnHello(PeerInfo info, uint version)
+    public void OnHello(PeerInfo info)
     {
-        Version = version;
         Dialer.Stop();
         Dialer.LastFailure = null;
         received = 0;

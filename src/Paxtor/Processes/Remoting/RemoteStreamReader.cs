@@ -59,7 +59,7 @@ internal sealed class RemoteStreamReader<TRequest, TItem>(
         // Short values of plain types are read here. Others may run code of the application or take long, so the thread
         // that enumerates reads them.
         Item read;
-        int credits = StreamWindow.CreditsOf(target.Link, item.Payload.Length);
+        int credits = StreamProducer.CreditsOf(item.Payload.Length);
         try
         {
             read =
@@ -91,7 +91,7 @@ internal sealed class RemoteStreamReader<TRequest, TItem>(
         SendOutcome outcome;
         try
         {
-            target.Write(writer, ProcessFrameKind.Stream, id, method, StreamWindow.Items, request);
+            target.Write(writer, ProcessFrameKind.Stream, id, method, StreamProducer.Window, request);
             outcome = target.Link.Send(writer.Written, FrameUrgency.MayWait, target.Incarnation, this);
         }
 #pragma warning disable CA1031 // The consumer gets it.
@@ -144,15 +144,4 @@ internal sealed class RemoteStreamReader<TRequest, TItem>(
         if (Interlocked.Exchange(ref placed, false))
             remoting.Requests.Remove(id);
     }
-}
-
-/// <summary>Limits how far a stream can be ahead of its reader.</summary>
-internal static class StreamWindow
-{
-    /// <summary>The most items that are on their way or unread.</summary>
-    public const uint Items = StreamProducer.Window;
-
-    /// <summary>Returns the credits that an item uses. Both nodes must count alike, or the stream stalls.</summary>
-    public static int CreditsOf(NodeLink link, int bytes) =>
-        link.Version >= HelloFrame.WithItemBytes ? StreamProducer.CreditsOf(bytes) : 1;
 }

@@ -442,7 +442,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
         }
 
         ProtoWriter writer = new(128);
-        new HelloFrame { Version = HelloFrame.PresentVersion, Serializer = Serializer.Name }.Write(writer);
+        new HelloFrame { Version = HelloFrame.FixedVersion, Serializer = Serializer.Name }.Write(writer);
         if (Network.TrySend(peer, writer.Written))
             NeedFlush();
     }
@@ -561,8 +561,11 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
     {
         if (link.Epoch != 0 || link.Refusal is not null)
             throw new WireFormatException("a hello frame arrived twice");
-        if (hello.Version == 0)
-            throw new WireFormatException("a hello frame has no version");
+        // For protocol 2: some nodes of protocol 1 claim it in the handshake. A later protocol may send no version.
+        if (hello.Version is > 0 and < HelloFrame.FixedVersion)
+            throw new WireFormatException(
+                $"an outdated hello frame. {NodeProtocol.Mismatch(link.Name, 1, self.Node)}. {NodeProtocol.Remedy}"
+            );
         if (hello.Serializer != Serializer.Name)
         {
             string reason = string.Create(
@@ -576,7 +579,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
             return;
         }
 
-        link.OnHello(Network.InfoOf(peer), hello.Version);
+        link.OnHello(Network.InfoOf(peer));
         Backplane?.OnConnected(link);
     }
 
@@ -648,7 +651,7 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
         {
             if (link.Epoch == 0 || link.Dialer.OwnsConnection || Requests.OnEpoch(link.Epoch).Count == 0)
                 continue;
-            // A credit for a stream that does not exist. Every version reads it and ignores it.
+            // A credit for a stream that does not exist. The other node ignores it.
             link.SendOnConnection(
                 new RequestId(uint.MaxValue, 0),
                 static (w, id) => new CreditFrame(id.Index, id.Version, 0).Write(w),

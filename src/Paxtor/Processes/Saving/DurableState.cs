@@ -104,7 +104,7 @@ public sealed class DurableState<T>
     /// The state would not deserialize to an equal value. The message names the member. Nothing is saved.
     /// </exception>
     /// <exception cref="AccessDeniedException">
-    /// The node's credential does not allow the save, or the leader runs an older version. Nothing is saved.
+    /// The node's credential does not allow the save. Nothing is saved.
     /// </exception>
     /// <exception cref="CallInterruptedException">
     /// The activation has lost its key, or the outcome is still unknown after 10 s (by default). The actor exits, and

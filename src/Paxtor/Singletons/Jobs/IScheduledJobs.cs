@@ -43,7 +43,6 @@ public interface IScheduledJobs
     /// <returns>The <see cref="ScheduledJobRun.Due"/> of that run, which is the time of the request.</returns>
     /// <exception cref="ScheduledJobNotFoundException">There is no such job.</exception>
     /// <exception cref="AccessDeniedException">The node's credential does not allow it.</exception>
-    /// <exception cref="ContractException">The job's leader runs an older release, and would ignore it.</exception>
     /// <exception cref="LimitReachedException">The store is full.</exception>
     /// <exception cref="QuorumUnavailableException">
     /// There is no quorum. If it was lost during the call, the change may have been made.
@@ -74,6 +73,7 @@ public interface IScheduledJobs
     /// False if no run is in progress. A run that is waiting to start or to be retried does not count.
     /// </returns>
     /// <inheritdoc cref="RunNowAsync" path="/param|/exception"/>
+    /// <exception cref="ContractException">The job's leader cannot save its history, and would ignore it.</exception>
     /// <remarks>The run is not retried. After it returns, later due times and waiting requests run normally.</remarks>
     Task<bool> CancelAsync(LockKey key, CancellationToken cancellationToken = default);
 

@@ -10,8 +10,8 @@ namespace Paxtor.Hosting;
 
 /// <summary>Reads, watches and writes the <see cref="JobRecord"/> of a job that this node owns.</summary>
 /// <remarks>
-/// A job must run even if this record cannot be saved: older voters deny its key to members, and a full store creates
-/// none. Then the record lives in this object, which outlives a tenure for that reason, until a later save succeeds.
+/// A job must run even if this record cannot be saved, as in a full store. Then the record lives in this object, which
+/// outlives a tenure for that reason, until a later save succeeds.
 /// </remarks>
 /// <param name="store">The store.</param>
 /// <param name="registration">The job.</param>

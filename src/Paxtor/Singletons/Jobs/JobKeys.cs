@@ -9,7 +9,7 @@ internal static class JobKeys
 {
     /// <summary>
     /// The prefix of each <see cref="JobRecord"/>. It is among the states, since every run changes it: elsewhere, it
-    /// would displace the history of watches, and the backup of an older command would find no two equal readings.
+    /// would displace the history of watches.
     /// </summary>
     public static StoreKey Records { get; } = WellKnownKeys.StatePrefix.Append("j/"u8);
 

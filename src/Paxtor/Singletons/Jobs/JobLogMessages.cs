@@ -57,8 +57,7 @@ internal static partial class JobLogMessages
         663,
         LogLevel.Warning,
         "The history of the singleton {Key} ({Service}) cannot be saved: {Problem} The singleton still runs, but each "
-            + "node counts its own retries. Upgrade the voters if they run an older release, or free space in the "
-            + "store."
+            + "node counts its own retries. Free space in the store, or give the node access to the key."
     )]
     public static partial void NoRecord(ILogger log, LockKey key, string service, string problem);
 

@@ -7,8 +7,8 @@ namespace Paxtor.State;
 /// history. Its owner and operators both change it, each with a comparison of its revision.
 /// </summary>
 /// <remarks>
-/// It has a key of its own, because older nodes would drop it from the singleton's record, and because a change of that
-/// record by anybody but its owner ends the tenure. The <see cref="RunRecord"/> alone says which due times are done.
+/// It has a key of its own, because a change of the singleton's record by anybody but its owner ends the tenure. The
+/// <see cref="RunRecord"/> alone says which due times are done.
 /// </remarks>
 internal sealed record JobRecord
 {
@@ -45,8 +45,7 @@ internal sealed record JobRecord
     public ImmutableArray<ScheduledJobRun> Runs { get; init; } = [];
 
     /// <summary>
-    /// Whether the latest attempt was told to stop. Each start resets it, and an older owner drops it, so it never
-    /// applies to a later attempt.
+    /// Whether the latest attempt was told to stop. Each start resets it, so it never applies to a later attempt.
     /// </summary>
     public RunStop Stop { get; init; }
 
@@ -61,7 +60,7 @@ internal sealed record JobRecord
         schedule.Once is null && due >= PausedAt && due <= ResumedAt;
 
     /// <summary>
-    /// The last attempt of the run in a record; null if that run is not open, or an older node began it.
+    /// The last attempt of the run in a record; null if that run is not open, or its attempt is not stored.
     /// </summary>
     public ScheduledAttempt? AttemptOf(RunRecord? run) =>
         run is { IsOpen: true } && Scheduled?.Due == run.Due ? Scheduled : null;
@@ -147,8 +146,10 @@ internal sealed record JobRecord
 /// <summary>Why an attempt must stop. The numbers are stored, and a higher one overrides a lower.</summary>
 internal enum RunStop
 {
-    /// <summary>An older release wrote the record last, and as the owner would ignore a cancellation.</summary>
-    Unwatched = 0,
+    /// <summary>No attempt has begun since the field exists.</summary>
+    Unset = 0,
+
+    /// <summary>For protocol 2: it refuses to cancel an attempt whose record has <see cref="Unset"/> instead.</summary>
     None = 1,
     TimedOut = 2,
     Cancelled = 3,

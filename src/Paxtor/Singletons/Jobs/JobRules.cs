@@ -156,7 +156,7 @@ internal sealed class JobRules(ClusterSingletonOptions options, Random random)
         return attempt.Trigger == ScheduledJobTrigger.Schedule ? job : job with { Extra = null };
     }
 
-    /// <summary>Returns the latest failure, unless the job has completed since, perhaps on an older node.</summary>
+    /// <summary>Returns the latest failure, unless the job has completed since, perhaps without a history.</summary>
     public static ScheduledJobRun? Failure(JobRecord job, RunRecord last)
     {
         ScheduledJobRun? latest = job.Runs.FirstOrDefault(static r =>

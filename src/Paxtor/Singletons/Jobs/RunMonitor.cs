@@ -76,7 +76,6 @@ internal sealed class RunMonitor(
                     Check();
                 }
 
-                // Also restores the field after an older node, which drops it, has paused the job.
                 if (journal.Record.Stop < stop && await journal.ChangeAsync(hold, j => j.WithStop(stop), isWatched))
                     continue;
             }

@@ -49,7 +49,7 @@ public sealed record ScheduledJobInfo
     /// </remarks>
     public IReadOnlyList<ScheduledJobRun> Runs { get; init; } = [];
 
-    /// <summary>The last scheduled run, which is all that nodes of older releases record.</summary>
+    /// <summary>The last scheduled run, which is stored even if the history is not.</summary>
     [JsonIgnore]
     internal RunRecord? Recorded { get; init; }
 
@@ -85,7 +85,7 @@ public sealed record ScheduledJobInfo
             NextRetry = job.IsPaused || isRunning || retry >= next ? null : retry,
             IsRunRequested = job.Request is not null,
             Leader = leader,
-            // Nodes of older releases keep no history.
+            // A full store keeps no history.
             RunningOn = isRunning || (run is { IsOpen: true } && job.AttemptOf(run) is null) ? leader : null,
             IsStopping = isRunning && job.Stop > RunStop.None,
             Runs = job.Runs,

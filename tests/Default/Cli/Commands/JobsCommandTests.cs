@@ -69,8 +69,6 @@ public sealed class JobsCommandTests
         await single.PutAsync(JobKeys.Record("report"), job.Encode());
         await single.ExpectAsync(66, "paxtor jobs cancel report", "has no run in progress");
         await using LockHandle owned = await single.Node.Locks.AcquireAsync("report");
-        await single.ExpectAsync(65, "paxtor jobs cancel report", "runs an older release");
-        await single.PutAsync(JobKeys.Record("report"), job.WithStop(RunStop.None).Encode());
         Assert.Matches(
             "(?s)^Cancelled the run of \"report\" for 2026-03-02 02:00:00Z on .*told to stop, still running",
             await single.ExpectAsync(0, "paxtor jobs cancel report && paxtor jobs")

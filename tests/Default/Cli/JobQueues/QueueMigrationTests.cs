@@ -74,7 +74,7 @@ public sealed class QueueMigrationTests : IDisposable
     [Trait("Run", "Long")]
     public async Task CommandOfTheLastRelease_ImportsListsAndExportsTheQueue()
     {
-        string old = Path.Combine(await OldRelease.BuildAsync(Tree.Releases()[^1]), "Paxtor.Cli");
+        string old = Path.Combine(await OldRelease.BuildAsync(), "Paxtor.Cli");
         await using LocalQuorum home = await LocalQuorum.StartAsync(DurabilityMode.Disk);
         await FillAndLeaveAsync(home, static _ => Task.CompletedTask);
         await RunAsync("migrate", "export", folder["new"], "--quorum", home.Address);

@@ -44,7 +44,7 @@ public sealed class QueueUpgradeTests : IAsyncDisposable
     [Fact]
     public async Task OnVoters_NoJobIsLostOrOvertaken_AndTheCountsAreRight()
     {
-        string built = await OldRelease.BuildAsync(Tree.Releases()[^1]);
+        string built = await OldRelease.BuildAsync();
         string old = Path.Combine(built, "Paxtor.Cli");
         await using Cluster cluster = new(old);
         await RunAsync(built, cluster.Quorum, cluster.ClientOptions("operator"), ReplaceVoterAsync);
@@ -62,7 +62,7 @@ public sealed class QueueUpgradeTests : IAsyncDisposable
     [InlineData(EngineKind.Etcd)]
     public async Task OnAnExternalStore_NoJobIsLostOrOvertaken_AndTheCountsAreRight(EngineKind kind)
     {
-        string built = await OldRelease.BuildAsync(Tree.Releases()[^1]);
+        string built = await OldRelease.BuildAsync();
         await using AnyEngine engine = await AnyEngine.StartAsync(kind);
         await RunAsync(built, engine.Address, engine.ClientOptions("operator"), static (_, _) => Task.CompletedTask);
     }
@@ -73,7 +73,7 @@ public sealed class QueueUpgradeTests : IAsyncDisposable
 
     private async Task RunAsync(string built, string engine, PaxtorOptions client, Func<int, bool, Task> replaceVoter)
     {
-        string oldWorker = CopyOldWorker(built);
+        string oldWorker = OldRelease.CopyWorker(built, folder["old"]);
         for (int i = 0; i < Instances; i++)
             Start(i, isOld: true);
         Task sending = Task.WhenAll(Senders.Select(SendAsync));
@@ -131,20 +131,6 @@ public sealed class QueueUpgradeTests : IAsyncDisposable
             if (sending.IsFaulted)
                 await sending;
         }
-    }
-
-    /// <summary>Returns today's worker, in a folder with the libraries of the release.</summary>
-    private string CopyOldWorker(string built)
-    {
-        string copy = Directory.CreateDirectory(folder["old"]).FullName;
-        foreach (string file in Directory.GetFiles(built))
-            File.Copy(file, Path.Combine(copy, Path.GetFileName(file)));
-        // The worker is compiled against today's generic host, which may be newer than the release's.
-        string today = Tree.OutputOf("tests/Workers/TestWorker");
-        string[] host = Directory.GetFiles(today, "Microsoft.Extensions.*.dll");
-        foreach (string file in host.Append(Path.Combine(today, "TestWorker.dll")))
-            File.Copy(file, Path.Combine(copy, Path.GetFileName(file)), overwrite: true);
-        return Path.Combine(copy, "TestWorker");
     }
 
     private void OnAttempt(QueueAttempt attempt)

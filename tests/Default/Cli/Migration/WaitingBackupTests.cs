@@ -36,6 +36,6 @@ public sealed class WaitingBackupTests
         await second;
 
         async Task<BackupPage> AskAsync(BackupPage? previous) =>
-            (await single.Node.OnStoreAsync(store => ((QuorumStore)store).ReadBackupPageAsync(1, previous)))!;
+            await single.Node.OnStoreAsync(store => ((QuorumStore)store).ReadBackupPageAsync(1, previous));
     }
 }

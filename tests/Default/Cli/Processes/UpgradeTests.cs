@@ -5,7 +5,7 @@ using Paxtor.Tests.PostgreSql;
 namespace Paxtor.Cli.Tests.Processes;
 
 /// <summary>
-/// A cluster of a release is upgraded one node at a time, while clients of that release take locks. Old and new
+/// A cluster of the last release is upgraded one node at a time, while clients of that release take locks. Old and new
 /// voters work side by side, and each voter can go back, also after the list of members has changed.
 /// </summary>
 [Trait("Run", "Long")]
@@ -15,15 +15,13 @@ public sealed class UpgradeTests
     private const double TimeToLive = 60;
     private const int SomeIncrements = 20;
 
-    /// <summary>The first release has no member lists, so no voter can go back to it.</summary>
-    public static MatrixTheoryData<string, bool> Cases => new(Tree.Releases().Skip(1), [false, true]);
-
     [Theory]
-    [MemberData(nameof(Cases))]
-    public async Task NodesAreReplacedOneByOne_AndBack_NoClientNotices(string release, bool hasSecret)
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task NodesAreReplacedOneByOne_AndBack_NoClientNotices(bool hasSecret)
     {
         using TempFolder folder = new();
-        string built = await OldRelease.BuildAsync(release);
+        string built = await OldRelease.BuildAsync();
         string old = Path.Combine(built, "Paxtor.Cli");
         string? secret = hasSecret ? folder["secret"] : null;
         if (secret is not null)
@@ -49,7 +47,7 @@ public sealed class UpgradeTests
     [Fact]
     public async Task OnPostgreSql_OldAndNewNodesHandOver_WithTheRoutinesOfEach()
     {
-        string old = Path.Combine(await OldRelease.BuildAsync(Tree.Releases()[^1]), "Paxtor.Cli");
+        string old = Path.Combine(await OldRelease.BuildAsync(), "Paxtor.Cli");
         using PostgreSqlServer server = new();
         await using ChildProcess first = Lock();
         long token = await TokenAsync(first);

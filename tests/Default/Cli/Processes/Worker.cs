@@ -9,7 +9,9 @@ internal sealed class Worker : IAsyncDisposable
     private readonly ChildProcess process;
     private readonly FencedRegister register;
     private readonly Tenures tenures;
+    private readonly Action<string[]>? onOtherLine;
     private readonly Task serving;
+    private volatile bool isStopping;
 
     public Worker(
         string name,
@@ -17,12 +19,14 @@ internal sealed class Worker : IAsyncDisposable
         double timeToLive,
         FencedRegister register,
         Tenures tenures,
-        Func<string[], ChildProcess>? start = null
+        Func<string[], ChildProcess>? start = null,
+        Action<string[]>? onOtherLine = null
     )
     {
         Name = name;
         this.register = register;
         this.tenures = tenures;
+        this.onOtherLine = onOtherLine;
         string[] arguments = [$"{name}@127.0.0.1", quorum, Key, timeToLive.ToString(CultureInfo.InvariantCulture)];
         process = start is null ? ChildProcess.Start("TestWorker", ["lock", .. arguments]) : start(arguments);
         serving = Task.Run(ServeAsync);
@@ -31,6 +35,15 @@ internal sealed class Worker : IAsyncDisposable
     public string Name { get; }
 
     public ChildProcess Process => process;
+
+    /// <summary>Lets the worker shut down gracefully, when it next owns the lock.</summary>
+    public async Task StopAsync()
+    {
+        isStopping = true;
+        int code = await process.ExitAsync();
+        Assert.True(code == 0, $"{Name} exits with {code}: {await process.ErrorsAsync()}");
+        await serving;
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -52,12 +65,18 @@ internal sealed class Worker : IAsyncDisposable
                 case "LOST":
                     tenures.Lost(Name, Number(words[1]));
                     break;
+                case "READ" when isStopping:
+                    process.Input.Close();
+                    break;
                 case "READ":
                     await AnswerAsync(register.Read(Number(words[1])) is { } value ? $"VALUE {value}" : "REFUSED");
                     break;
                 case "WRITE":
                     bool written = register.Write(Name, Number(words[1]), Number(words[2]));
                     await AnswerAsync(written ? "OK" : "REFUSED");
+                    break;
+                default:
+                    onOtherLine?.Invoke(words);
                     break;
             }
         }

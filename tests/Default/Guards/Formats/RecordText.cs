@@ -101,7 +101,8 @@ internal static class RecordText
                         $"\n  class {v.Id} v{v.StateVersion} methods={string.Join(',', v.Methods.ToArray())}"
                     )
                 ),
-            r.Encode()
+            // Protocols 1 and 2 wrote no number.
+            (r.Protocol > 2 ? r : r with { Protocol = 0 }).Encode()
         );
 
     private static (string, byte[]) Lock(LockKey key, LockQueueRecord r) =>

@@ -41,7 +41,7 @@ public sealed class LimitsPageTests
             ("subscribed actors of a topic", TopicLimits.SubscriberBytes),
             ("subscriptions and unread", TopicLimits.StateBytes),
             ("exit reason text", MessageLimits.ReportBytes),
-            ("stream read-ahead", StreamWindow.Items),
+            ("stream read-ahead", StreamProducer.Window),
             ("send buffer", remoting.MaxGatheredBytes),
             ("messages waiting for a peer", remoting.MaxWaitingBytes),
             ("pending remote requests", remoting.MaxRequests),

@@ -450,7 +450,17 @@ public sealed class JobControlTests
         Assert.InRange(job.NextRetry!.Value - job.Runs[0].Started, TimeSpan.FromSeconds(22), TimeSpan.FromSeconds(31));
     }
 
-    /// <summary>As voters of an older release do to a member.</summary>
+    [Fact]
+    public void StoreThatDeniesTheHistory_RefusesACancel()
+    {
+        world.A.Store.Faults = static t =>
+            t?.Then.Any(static o => o.Kind == OperationKind.Put && JobKeys.Read(o.Range.Start) is not null) == true
+                ? Fault.Denied
+                : Fault.None;
+        FakeWork a = Hanging(new());
+        Assert.Contains("cannot save", Assert.Throws<ContractException>(() => Cancel(a.Due.Single())).Message);
+    }
+
     [Fact]
     public void StoreThatDeniesTheHistory_StillRunsTheJob_WithItsLimit()
     {
@@ -574,16 +584,6 @@ public sealed class JobControlTests
         Assert.True(Cancel(a.Due.First()));
         world.Run(Minute);
         Assert.Equal((1, null), (a.Elector.Status.Failure?.Attempt, Info().NextRetry));
-    }
-
-    [Fact]
-    public void OlderNode_ThatRewritesTheRecord_PreventsACancelOnlyUntilTheLeaderReadsIt()
-    {
-        FakeWork a = Hanging(new());
-        WriteWithoutSignal(static j => j with { Stop = RunStop.Unwatched });
-        Assert.Throws<ContractException>(() => Cancel(a.Due.Single()));
-        world.Run(2 * Minute);
-        Assert.True(Cancel(a.Due.Single()));
     }
 
     [Fact]

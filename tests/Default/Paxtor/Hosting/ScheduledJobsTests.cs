@@ -142,7 +142,7 @@ public sealed class ScheduledJobsTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task JobOfAnOlderNode_IsListed_ButTakesNoOrders()
+    public async Task JobWithoutAHistory_IsListed_AndTakesOrders()
     {
         PaxtorNode old = await cluster.StartNodeAsync("old");
         await using LockHandle owned = await old.Locks.AcquireAsync("report");
@@ -150,8 +150,8 @@ public sealed class ScheduledJobsTests : IAsyncDisposable
         Operation put = Operation.Put(StateKeys.OfSingleton("report"), new StateRecord { Run = run.Encode() }.Encode());
         await old.OnStoreAsync(store => store.CommitAsync(Transaction.Of(put)));
         Assert.Equal(old.Name, Assert.Single(await old.Jobs.ListAsync()).RunningOn);
-        Exception error = await Assert.ThrowsAsync<ContractException>(() => old.Jobs.PauseAsync("report"));
-        Assert.Contains("Upgrade Paxtor", error.Message, StringComparison.Ordinal);
+        await old.Jobs.PauseAsync("report");
+        Assert.True(Assert.Single(await old.Jobs.ListAsync()).IsPaused);
     }
 
     [Fact]

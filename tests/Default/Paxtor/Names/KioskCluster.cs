@@ -27,7 +27,7 @@ internal sealed class KioskCluster
             new ProcessOptions().Add<TClass>(names ?? (_ => { }))
         );
 
-    /// <summary>Adds a node that advertises no versions, like those of older releases.</summary>
+    /// <summary>Adds a node that advertises no versions, like one with too many methods.</summary>
     public SimulatedNode AddUnversioned<TClass>()
         where TClass : class
     {

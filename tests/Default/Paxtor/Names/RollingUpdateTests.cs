@@ -398,20 +398,6 @@ public sealed class RollingUpdateTests
     }
 
     [Fact]
-    public void NodesWithoutVersions_GetActorsAsBefore_ButNoneForACallThatTheyWouldReject()
-    {
-        SimulatedNode old = cluster.AddUnversioned<Kiosk1>();
-        Assert.Contains(old.Name, cluster.ErrorOf<IKiosk2>(static k => k.AddedAsync().AsTask()));
-        string[] capable = [cluster.AddUnversioned<Kiosk2>().Name, cluster.Add<Kiosk2>().Name];
-        Assert.Equal(capable, cluster.NodesOf<IKiosk2>(..20, static k => k.AddedAsync()));
-        Assert.Equal(capable, cluster.NodesOf<IKiosk2>(20..40, FirstItemAsync));
-        cluster.Each<IKiosk2>(40..60, static k => k.RemindAsync(600).AsTask());
-        Assert.Equal(0, old.NameService!.Host.Count);
-        cluster.Each<IKiosk2>(60..80, static k => k.AddAsync(1).AsTask());
-        Assert.NotEqual(0, old.NameService.Host.Count);
-    }
-
-    [Fact]
     public void ActorOnANodeWithoutVersions_StaysThere_AndTheErrorNamesTheNode()
     {
         SimulatedNode old = cluster.AddUnversioned<Kiosk1>();

@@ -16,13 +16,13 @@ namespace Paxtor.Tests.Node;
 public sealed class ClusterActivityTests
 {
     [Fact]
-    public async Task Viewer_SeesAClientThatDoesNotListen_AndNamesAnOlderVoter()
+    public async Task Viewer_SeesAClientThatDoesNotListen_AndNamesASilentVoter()
     {
         ClusterSecret secret = ClusterSecret.New();
         await using LoopbackCluster cluster = new() { Secret = secret.Reveal() };
         await cluster.StartAsync();
-        PaxtorNode older = cluster.Nodes[0]!;
-        await older.OnStoreAsync(_ => ValueTask.FromResult(((Remoting)older.NameService.Remoting).Activity = null));
+        PaxtorNode silent = cluster.Nodes[0]!;
+        await silent.OnStoreAsync(_ => ValueTask.FromResult(((Remoting)silent.NameService.Remoting).Activity = null));
         PaxtorNode client = await cluster.ClientAsync();
         for (int i = 0; i < 10; i++)
             await (await client.Locks.AcquireAsync("a", Wait.Limit)).DisposeAsync();
@@ -30,7 +30,7 @@ public sealed class ClusterActivityTests
 
         ClusterActivity activity = await Wait.ForAsync(
             () => viewer.Admin.GetActivityAsync(CancellationToken.None),
-            read => read.Missing.SequenceEqual([older.Name]) && Total(read, read.Locks) > 0
+            read => read.Missing.SequenceEqual([silent.Name]) && Total(read, read.Locks) > 0
         );
         Assert.Equal(10, Total(activity, activity.Locks), 0.1);
         Assert.Contains(activity.CommitMs, static ms => ms > 0);

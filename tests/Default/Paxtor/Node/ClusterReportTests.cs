@@ -70,7 +70,6 @@ public sealed class ClusterReportTests : IDisposable
         await Assert.ThrowsAsync<QuorumUnavailableException>(() => viewer.Admin.GetReportAsync(limit.Token));
     }
 
-    /// <summary>With an older leader, which would not notice the note, the node logs them too.</summary>
     [Fact]
     public async Task OtherEngine_TheNodeKeepsTheEvents_AndLogsActionsItself()
     {
@@ -81,11 +80,12 @@ public sealed class ClusterReportTests : IDisposable
         Assert.Equal((node.Name, "ada released?it"), (action.Node, action.Text));
 
         TestLog log = new();
+        MemberHistory history = node.Started.Reporter.History!;
         ClusterReporter reporter = new("web1@h", PeerAccess.Full, log);
-        await reporter.RecordAsync(null!, null, "ada released\nit");
+        await node.OnStoreAsync(store => reporter.RecordAsync(store, history, "ada released\nit"));
         Assert.Equal("Information: web1@h (operator) reports: ada released?it ", Assert.Single(log.Lines));
         ClusterReporter viewer = new("web2@h", new PeerAccess(AccessRole.Viewer), log);
-        await Assert.ThrowsAsync<PermissionDeniedException>(() => viewer.RecordAsync(null!, null, "no").AsTask());
+        await Assert.ThrowsAsync<PermissionDeniedException>(() => viewer.RecordAsync(null!, history, "no").AsTask());
         Assert.Single(log.Lines);
     }
 

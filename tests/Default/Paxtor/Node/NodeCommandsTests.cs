@@ -126,44 +126,6 @@ public sealed class NodeCommandsTests
     }
 
     [Fact]
-    public async Task A_node_of_an_older_version_is_named()
-    {
-        await using LoopbackCluster cluster = await StartAsync();
-        PaxtorNode operators = cluster.Nodes[0]!;
-        PaxtorNode old = cluster.Nodes[1]!;
-        await using LockHandle held = await old.Locks.AcquireAsync("k", Wait.Limit);
-        Remoting remoting = (Remoting)operators.ProcessRuntime.Remoting!;
-        await Wait.UntilAsync(() => remoting.LinkOf(old.Name) is { Epoch: not 0 });
-        remoting.LinkOf(old.Name)!.Version = 1;
-        ContractException error = await Assert.ThrowsAsync<ContractException>(() =>
-            operators.Admin.ReleaseLockAsync("k", held.Token)
-        );
-        Assert.Contains($"{old.Name} runs an older version", error.Message);
-        Assert.True(held.IsHeld);
-    }
-
-    [Fact]
-    public async Task A_node_of_an_older_version_is_named_also_if_only_others_are_connected_to_it()
-    {
-        await using LoopbackCluster cluster = await StartAsync();
-        PaxtorNode old = await cluster.ClientAsync();
-        PaxtorNode operators = await OperatorAsync(cluster);
-        await using LockHandle held = await old.Locks.AcquireAsync("k", Wait.Limit);
-        foreach (PaxtorNode? voter in cluster.Nodes)
-        {
-            Remoting remoting = (Remoting)voter!.ProcessRuntime.Remoting!;
-            await Wait.UntilAsync(() => remoting.LinkOf(old.Name) is { Epoch: not 0 });
-            remoting.LinkOf(old.Name)!.Version = 1;
-        }
-
-        ContractException error = await Assert.ThrowsAsync<ContractException>(() =>
-            operators.Admin.ReleaseLockAsync("k", held.Token)
-        );
-        Assert.Contains($"{old.Name} runs an older version", error.Message);
-        Assert.True(held.IsHeld);
-    }
-
-    [Fact]
     public async Task A_short_name_of_two_nodes_moves_the_names_of_neither()
     {
         await using LoopbackCluster cluster = await StartAsync();

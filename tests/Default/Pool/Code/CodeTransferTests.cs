@@ -117,10 +117,9 @@ public sealed class CodeTransferTests : IDisposable
 
     // A file that has grown tells the two methods apart: only "pack" knows its length in the manifest.
     [Theory]
-    [InlineData("127.0.0.1", true, true)]
-    [InlineData("127.0.0.1", false, false)]
-    [InlineData("localhost", true, false)]
-    public async Task Member_AsksForPackedCode_UnlessTheMasterIsOlderOrOnItsHost(string host, bool canPack, bool packs)
+    [InlineData("127.0.0.1", true)]
+    [InlineData("localhost", false)]
+    public async Task Member_AsksForPackedCode_UnlessTheMasterIsOnItsHost(string host, bool packs)
     {
         await using LocalNetwork network = await LocalNetwork.StartAsync(JobPool.Declare);
         await network.Master.StartNamedAsync<MasterCodeProcess>(IMasterCode.Name, default);
@@ -133,7 +132,7 @@ public sealed class CodeTransferTests : IDisposable
         );
         await member.BecomeMemberAsync();
         TestApplication app = new(Assembly, [1]);
-        ApplicationFiles files = network.Master.Application = app.WriteTo(folder["master"], canPack);
+        ApplicationFiles files = network.Master.Application = app.WriteTo(folder["master"]);
         app.AssertComplete((await FetchAsync("first")).Files);
 
         await File.AppendAllTextAsync(files.Files[0].Path, "more");

@@ -27,7 +27,7 @@ internal sealed class TestApplication(params byte[][] contents)
     public ConcurrentQueue<int> Fetched { get; } = [];
 
     /// <summary>Writes the files into a folder, as a master has them.</summary>
-    public ApplicationFiles WriteTo(string folder, bool canPack = true)
+    public ApplicationFiles WriteTo(string folder)
     {
         Directory.CreateDirectory(folder);
         foreach ((CodeFile file, byte[] content) in Files.Zip(contents))
@@ -37,7 +37,6 @@ internal sealed class TestApplication(params byte[][] contents)
             Runtime = Environment.Version,
             Platform = ApplicationFiles.PlatformOfThisProcess,
             Entry = "",
-            CanPack = canPack,
             Files = Files,
         };
         return new ApplicationFiles(manifest, [.. Files.Select(f => (f, Path.Combine(folder, f.Path)))]);

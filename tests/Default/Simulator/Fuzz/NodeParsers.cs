@@ -61,7 +61,7 @@ internal static class NodeParsers
             cluster[Voter].Kill();
         RawPeer peer = new(cluster, name, node);
         Until(cluster, () => peer.IsConnected);
-        peer.Send(FrameSamples.Written(static w => new HelloFrame { Version = 1, Serializer = "json" }.Write(w)));
+        peer.Send(FrameSamples.Written(static w => new HelloFrame { Version = 3, Serializer = "json" }.Write(w)));
         cluster.Simulation.RunFor(TimeSpan.FromMilliseconds(5));
         if (name == Voter)
             Join(node, peer, MemberKey.Load(cluster[Voter].Disk!));

@@ -10,9 +10,7 @@ namespace Paxtor.Processes;
 /// <param name="Name">The local name of the process, when <paramref name="Number"/> is 0. Otherwise null.</param>
 internal readonly record struct FlowControlFrame(long Number, string? Name)
 {
-    /// <summary>
-    /// Stands for large messages to any process of a node. Older nodes take it for a process, and so ignore it.
-    /// </summary>
+    /// <summary>Stands for large messages to any process of a node.</summary>
     public static FlowControlFrame WholeNode => new(long.MaxValue, null);
 
     /// <summary>Writes the whole frame.</summary>

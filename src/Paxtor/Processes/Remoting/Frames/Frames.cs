@@ -6,22 +6,16 @@ namespace Paxtor.Processes;
 
 internal readonly ref partial struct HelloFrame
 {
-    /// <summary>The version of this node's frames.</summary>
-    public const uint PresentVersion = WithItemBytes;
-
-    /// <summary>The first version that knows <see cref="CommandFrame"/>. Older nodes do not reply to one.</summary>
-    public const uint WithCommands = 2;
-
-    /// <summary>The first version in which a large item of a stream uses several credits.</summary>
-    public const uint WithItemBytes = 3;
+    /// <summary>
+    /// For protocol 2: it counts the credits of streams as this node does only if it gets this version. A lower one
+    /// comes from protocol 1, part of which passes the handshake as protocol 2.
+    /// </summary>
+    public const uint FixedVersion = 3;
 }
 
 internal readonly ref partial struct CallFrame
 {
-    /// <summary>
-    /// The <see cref="TimeoutOrCredit"/> of a one-way message that was not sent to a name of the cluster. Older nodes
-    /// do not say so, and all their messages follow the name of a process.
-    /// </summary>
+    /// <summary>The <see cref="TimeoutOrCredit"/> of a one-way message that was not sent to a virtual actor.</summary>
     public const ulong Pinned = 1;
 
     public RequestId Id

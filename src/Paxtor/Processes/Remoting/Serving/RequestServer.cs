@@ -78,6 +78,7 @@ internal sealed class RequestServer(
     {
         if (ServedOf(frame.Method) is not { } method || method.Kind != kind)
         {
+            // For protocol 2: it probes for a method by calling no actor, and looks for "does not know the method".
             if (kind == ProcessFrameKind.Send)
                 Drop(null, frame, $"this node does not know the method {unknown.Of(frame)}. {UnknownMethodRemedy}");
             else

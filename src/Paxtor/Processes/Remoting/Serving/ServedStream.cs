@@ -81,7 +81,7 @@ internal sealed class IncomingStream<TContract, TRequest, TItem>(
             int mark = ItemFrame.Begin(writer, address.Id);
             int before = writer.Length;
             new PayloadWriter(writer, address.Remoting.Serializer).Write(1, item);
-            Spend(StreamWindow.CreditsOf(address.Link, writer.Length - before));
+            Spend(StreamProducer.CreditsOf(writer.Length - before));
             writer.EndMessage(mark);
             writer.ThrowIfOverLimit();
         }

@@ -106,5 +106,5 @@ public sealed class BackupSourceTests
     }
 
     private BackupPage Ask(ulong reader, BackupPage? previous) =>
-        run.On(run.Client, store => ((QuorumStore)store).ReadBackupPageAsync(reader, previous).AsTask())!;
+        run.On(run.Client, store => ((QuorumStore)store).ReadBackupPageAsync(reader, previous).AsTask());
 }

@@ -69,21 +69,6 @@ public sealed class CallTests
         Assert.Equal(3, put.Result!.Revision);
     }
 
-    [Fact]
-    public void Report_OfAnOlderVoter_IsNone()
-    {
-        kit.Healthy();
-        Outcome<VoterReport?> report = kit.Start(() => kit.Store.ReadReportAsync(default));
-        kit.Voters[0]
-            .Respond(
-                Assert.Single(kit.Voters[0].Requests).Id,
-                ResponseStatus.Invalid,
-                message: "This version knows no operation 7."
-            );
-        kit.Run(5);
-        Assert.Equal((true, null, null), (report.IsDone, report.Result, report.Error));
-    }
-
     [Theory]
     [InlineData((int)ResponseStatus.Unknown)]
     [InlineData((int)ResponseStatus.None)]

@@ -272,7 +272,7 @@ public sealed class ClusterHistoryTests
     private static string[] Texts(SimulatedNode voter) => [.. voter.Voter!.History.Events.Select(static e => e.Text)];
 
     private static VoterReport Ask(ClusterRun run, ReportQuestion question) =>
-        run.On(run.Client, async s => (await ((QuorumStore)s).ReadReportAsync(question).ConfigureAwait(true))!);
+        run.On(run.Client, s => ((QuorumStore)s).ReadReportAsync(question).AsTask());
 
     /// <summary>The value of a session's key is the name of its node; one with a host listens.</summary>
     private sealed class Names : IStoreAccess

@@ -18,7 +18,7 @@ public sealed class ImpostorTests
         NoKey,
         OwnKey,
         ReplayedProof,
-        OldVersion,
+        NoId,
         Promised,
         TrueKey,
     }
@@ -28,7 +28,7 @@ public sealed class ImpostorTests
     [InlineData(Claim.NoKey)]
     [InlineData(Claim.OwnKey)]
     [InlineData(Claim.ReplayedProof)]
-    [InlineData(Claim.OldVersion)]
+    [InlineData(Claim.NoId)]
     [InlineData(Claim.Promised)]
     [InlineData(Claim.TrueKey)]
     public void NameOfAVoterThatIsDown_GivesNoVote(Claim claim)
@@ -44,7 +44,7 @@ public sealed class ImpostorTests
         {
             Claim.OwnKey => impostor.Prove(voter, NewKey(), frame),
             Claim.ReplayedProof => recorded,
-            Claim.OldVersion => frame with { MemberId = 0 },
+            Claim.NoId => frame with { MemberId = 0 },
             Claim.Promised => frame with { MemberId = 0, State = FormationState.Promised },
             Claim.TrueKey => impostor.Prove(voter, key, frame),
             _ => frame,

@@ -34,6 +34,23 @@ public sealed class MembershipTests
     }
 
     [Fact]
+    public void FirstChange_WhileAVoterIsDown_KeepsItsPlace()
+    {
+        ClusterRun run = ClusterRun.Started();
+        Operator operates = new(run);
+        SimulatedNode away = run.Followers.First();
+        away.Kill();
+        run.For(TimeSpan.FromSeconds(3));
+        Assert.Null(operates.Command(new MembershipCommand { ReadmitAfter = TimeSpan.FromHours(2) }));
+        away.Start();
+        run.For(TimeSpan.FromSeconds(5));
+        run.Leader!.Kill();
+        run.WaitForLeader();
+        run.Put(run.Client, "k", "v");
+        Assert.Equal(["v1@sim", "v2@sim", "v3@sim"], operates.VoterNames());
+    }
+
+    [Fact]
     public void ThreeVoters_BecomeFive_AndThreeAgain()
     {
         ClusterRun run = ClusterRun.Started(options: new SimulatedClusterOptions { Spares = 2 });

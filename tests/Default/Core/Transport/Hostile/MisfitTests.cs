@@ -207,14 +207,27 @@ public sealed class MisfitTests
         Assert.True(await b.RunAsync(n => n.IsConnectedTo("stays@x")));
     }
 
-    [Fact]
-    public async Task A_newer_version_only_is_refused_with_both_ranges()
+    [Theory]
+    [InlineData(NodeProtocol.Current - 2)]
+    [InlineData(NodeProtocol.Current + 2)]
+    public async Task A_protocol_two_apart_is_refused_by_name(int protocol)
     {
         await using var b = new TestNode("b@x");
         using RawClient client = await RawClient.ConnectAsync(b);
-        await client.SayAsync(new HandshakeMessage(Hello: RawClient.HelloOf("a@x", b) with { Min = 3, Max = 9 }));
-        Refusal? refusal = (await client.HearAsync()).Refusal;
-        Assert.Equal(RefusalCode.Version, refusal?.Code);
-        Assert.Contains("versions 3 to 9", refusal?.Text, StringComparison.Ordinal);
+        await client.SayAsync(new HandshakeMessage(Hello: RawClient.HelloOf("a@x", b) with { Protocol = protocol }));
+        string mismatch = $"'a@x' uses protocol {protocol}, but 'b@x' uses protocol {NodeProtocol.Current}";
+        Assert.Equal(new Refusal(RefusalCode.Version, mismatch), (await client.HearAsync()).Refusal);
+        await b.Log.UntilAsync($"{mismatch}. {NodeProtocol.Remedy}");
+    }
+
+    [Theory]
+    [InlineData(NodeProtocol.Current - 1)]
+    [InlineData(NodeProtocol.Current + 1)]
+    public async Task A_protocol_one_apart_is_accepted(int protocol)
+    {
+        await using var b = new TestNode("b@x");
+        using RawClient client = await RawClient.ConnectAsync(b);
+        await client.SayAsync(new HandshakeMessage(Hello: RawClient.HelloOf("a@x", b) with { Protocol = protocol }));
+        Assert.Equal(NodeProtocol.Current, (await client.HearAsync()).Hello?.Protocol);
     }
 }

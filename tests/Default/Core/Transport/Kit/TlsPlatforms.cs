@@ -16,7 +16,7 @@ internal static class TlsPlatforms
             "macOS" => here.WithoutTls13,
             "Windows 11" => new(SslProtocols.Tls12 | SslProtocols.Tls13, LimitsSuites: false),
             "Windows 10" => new(SslProtocols.Tls12, LimitsSuites: false),
-            "older release" => new(SslProtocols.Tls13, LimitsSuites: false),
+            "only TLS 1.3" => new(SslProtocols.Tls13, LimitsSuites: false),
             _ => throw new ArgumentOutOfRangeException(nameof(platform)),
         };
         Assert.SkipUnless(here.Versions.HasFlag(policy.Versions), "This platform has no TLS 1.3.");

@@ -23,8 +23,8 @@ public sealed class GeneratedHandshakeTests
         V1.Hello theirs = new()
         {
             Magic = Hello.ExpectedMagic,
-            VersionMin = Hello.VersionMin,
-            VersionMax = Hello.VersionMax,
+            OldestProtocol = NodeProtocol.Current - 1,
+            Protocol = NodeProtocol.Current,
             Cluster = "c",
             Node = "a@h",
             Target = "b@h",

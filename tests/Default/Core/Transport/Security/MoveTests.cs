@@ -8,7 +8,7 @@ namespace Paxtor.Transport.Tests;
 
 /// <summary>
 /// Both nodes of a connection move to a new socket, or neither does. The test is the other node, step by step. It
-/// moves as soon as it has both hellos, as older nodes do.
+/// moves as soon as it has both hellos.
 /// </summary>
 public sealed class MoveTests : IDisposable
 {

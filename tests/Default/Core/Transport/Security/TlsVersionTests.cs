@@ -21,8 +21,6 @@ public sealed class TlsVersionTests
     [InlineData("Linux", "Linux", false)]
     [InlineData("Windows 11", "Linux", false)]
     [InlineData("Linux", "Windows 11", false)]
-    [InlineData("older release", "Linux", false)]
-    [InlineData("Linux", "older release", false)]
     public async Task Nodes_use_the_highest_version_that_both_have(string dialer, string listener, bool isTls12)
     {
         await using TestNode a = NodeOn("a@x", dialer, Security);
@@ -99,15 +97,15 @@ public sealed class TlsVersionTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_peer_of_an_older_release_is_named_as_the_cause(bool olderDials)
+    public async Task Peers_without_a_common_version_name_the_requirement(bool strictDials)
     {
-        const string Remedy = "has only TLS 1.2, and older releases of Paxtor require TLS 1.3: upgrade the peer";
-        await using TestNode older = NodeOn("a@x", "older release", Security);
+        const string Remedy = "both machines must allow";
+        await using TestNode strict = NodeOn("a@x", "only TLS 1.3", Security);
         await using TestNode mac = NodeOn("b@x", "macOS", Security);
-        await (olderDials ? older.OpenAsync(mac) : mac.OpenAsync(older));
+        await (strictDials ? strict.OpenAsync(mac) : mac.OpenAsync(strict));
         await mac.Log.UntilAsync(Remedy);
         TransportException error = await Assert.ThrowsAsync<TransportException>(() =>
-            mac.Network.PrepareNoticeAsync(older.Name, older.Endpoint, [1], CancellationToken.None)
+            mac.Network.PrepareNoticeAsync(strict.Name, strict.Endpoint, [1], CancellationToken.None)
         );
         Assert.Contains(Remedy, error.Message, StringComparison.Ordinal);
     }

@@ -188,7 +188,7 @@ public sealed class ExceptionChainTests
     }
 
     [Fact]
-    public void ReplyOfAnOlderNode_ShowsTheWholeChain()
+    public void ReplyWithoutValues_ShowsTheWholeChain()
     {
         FaultInfo fault = new("Shop.Outer", "outer", "at here", new FaultInfo("Shop.Inner", "inner", "at there"));
         foreach (

@@ -38,9 +38,10 @@ public sealed class ManyNodesTests(ITestOutputHelper output)
         Costs failover = crowd.Measure(crowd.KillLeader);
         Assert.Equal(sessions, crowd.Clients.Select(Crowd.SessionOf));
 
-        // A new node reads all members, and each of them is told of it.
-        AssertAtMost("start with all others", start / count, frames: 70 + count, bytes: 200 * count);
-        AssertAtMost("later join", (joins - idle) / LateNodes, frames: 40 + count, bytes: 300 * count);
+        // A new node reads all members, once to check their protocols and once for its list, and
+        // each of them is told of it.
+        AssertAtMost("start with all others", start / count, frames: 70 + count, bytes: 300 * count);
+        AssertAtMost("later join", (joins - idle) / LateNodes, frames: 40 + count, bytes: 400 * count);
         AssertAtMost("lock and release", (pairs - calm) / Pairs, frames: 5.1, bytes: 460);
         AssertAtMost("10 s of a node with a failover", failover / count, frames: 16, bytes: 500);
         Costs second = idle / count / Window.TotalSeconds;

@@ -40,6 +40,46 @@ public sealed class HostilePeerTests
         Assert.Empty(fatal);
     }
 
+    [Fact]
+    public async Task HelloFrameOfProtocol1_CostsTheConnection_AndTheLogNamesTheNode()
+    {
+        using TempFolder folder = new();
+        TestLog log = new();
+        string endpoint = $"127.0.0.1:{OwnPorts.Take(1)[0]}";
+        PaxtorOptions options = new()
+        {
+            Name = "a@127.0.0.1",
+            Listen = endpoint,
+            DataDirectory = folder["data"],
+        };
+        options.Quorum.Add(PaxtorOptions.SingleQuorum);
+        await using PaxtorNode node = await PaxtorNode.StartAsync(options.Patient(), log);
+        List<Exception> fatal = [];
+        using SerialLoop loop = new(TimeProvider.System, 1, fatal.Add);
+        await using TcpNetwork network = new(loop, new() { LocalName = "old@h", Incarnation = 5 }, NullLogger.Instance);
+        network.Start(new Outdated(network));
+        loop.Post(n => n.Open(node.Name, endpoint), network);
+        await log.UntilAsync($"'old@h' uses protocol 1, but '{node.Name}' uses protocol {NodeProtocol.Current}");
+        Assert.True(log.Has("closed its connection to old@h"));
+        Assert.Empty(fatal);
+    }
+
+    private sealed class Outdated(TcpNetwork network) : INetworkHandler
+    {
+        public void OnConnected(PeerId peer)
+        {
+            network.TrySend(
+                peer,
+                FrameSamples.Written(static w => new HelloFrame { Version = 2, Serializer = "json" }.Write(w))
+            );
+            network.Flush();
+        }
+
+        public void OnDisconnected(PeerId peer) { }
+
+        public void OnFrame(PeerId peer, ReadOnlySpan<byte> frame) { }
+    }
+
     /// <summary>On each connection: a hello, or none, then frames with flipped bytes until it is dropped.</summary>
     private sealed class Stranger(TcpNetwork network, Random random, byte[][] frames) : INetworkHandler
     {
@@ -54,7 +94,7 @@ public sealed class HostilePeerTests
             if (random.Next(4) != 0)
                 network.TrySend(
                     peer,
-                    FrameSamples.Written(static w => new HelloFrame { Version = 1, Serializer = "json" }.Write(w))
+                    FrameSamples.Written(static w => new HelloFrame { Version = 3, Serializer = "json" }.Write(w))
                 );
             for (int i = 0; i < 200; i++)
             {

@@ -158,7 +158,7 @@ internal sealed class BackupRun
             finished.Add((SimulatedLoop)store.Loop);
     }
 
-    /// <summary>Hides the embedded quorum, so that it is read like another engine, or like older voters.</summary>
+    /// <summary>Hides the embedded quorum, so that it is read like another engine.</summary>
     private sealed class OtherEngine(ICoordinationStore inner) : StoreDecorator(inner)
     {
         protected override ValueTask<TransactionResult> InterceptAsync(Transaction transaction) =>
