@@ -95,6 +95,9 @@ public sealed class SettingErrorTests
     [InlineData("Zo\u200Bne", "west")]
     [InlineData("Name", "n\u200B1@localhost")]
     [InlineData("Cluster", "sh\u200Bop")]
+    [InlineData("Quorum", "n1@local\u200Bhost:1")]
+    [InlineData("Listen", "local\u200Bhost:1")]
+    [InlineData("Heartbeat", "1\u200B00ms")]
     public void InvisibleCharacter_IsShownInTheError(string key, string value) =>
         Assert.Contains(
             @"\u200b",
