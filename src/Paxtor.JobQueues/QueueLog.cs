@@ -133,7 +133,7 @@ internal static partial class QueueLog
     public static partial void DeclarationRemoved(ILogger log, string job, string queue);
 
     [LoggerMessage(
-        EventId = 720,
+        EventId = 732,
         Level = LogLevel.Debug,
         Message = "The service {Service} cannot be built without a job, so the start has checked only part of its "
             + "filters or decorators."
@@ -141,7 +141,7 @@ internal static partial class QueueLog
     public static partial void NotBuiltAtStart(ILogger log, Exception error, string service);
 
     [LoggerMessage(
-        EventId = 721,
+        EventId = 733,
         Level = LogLevel.Information,
         Message = "This node cannot migrate the indexes of the queue {Queue}, so it may list too few recurring and "
             + "failing jobs until another node has. {Reason}"
