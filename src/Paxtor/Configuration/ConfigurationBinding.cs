@@ -32,6 +32,7 @@ internal sealed class ConfigurationBinding(
             options.Cluster = name;
         options.Sources.Name = name;
         options.Sources.Section = configuration as IConfigurationSection;
+        options.Sources.Findings.Errors.AddRange(FindMarkedVariables());
         try
         {
             Bind(ApplyConnectionString(options), options, skipped: []);
@@ -40,6 +41,21 @@ internal sealed class ConfigurationBinding(
         {
             throw new OptionsValidationException(name, typeof(PaxtorOptions), [e.Message]);
         }
+    }
+
+    /// <summary>
+    /// A variable whose name begins with a file's byte order mark lies outside the section, so no other check sees it.
+    /// Without it, the node could join or found another cluster.
+    /// </summary>
+    private IEnumerable<string> FindMarkedVariables()
+    {
+        if (configuration is not IConfigurationSection section || ConfigurationLayer.RootOf(section) is not { } root)
+            return [];
+        return from path in (string[])[section.Path, ConnectionString.KeyOf(name)]
+            from variable in root.GetSection('\uFEFF' + path).AsEnumerable()
+            where variable.Value is not null
+            select $"The name of {variable.Key[1..]} begins with a byte order mark, so .NET ignores it. Save the "
+                + "environment file as UTF-8 without BOM.";
     }
 
     private IConfiguration ApplyConnectionString(PaxtorOptions options)

@@ -120,6 +120,19 @@ public sealed class PaddedSettingsTests : IDisposable
         Assert.True(await TokenAsync(Data + "\r") > first);
     }
 
+    [Theory]
+    [InlineData("Paxtor:Cluster", "shop")]
+    [InlineData("Paxtor:Found", "false")]
+    [InlineData("ConnectionStrings:paxtor", "Quorum=a,b,c")]
+    public async Task VariableWhoseNameBeginsWithAByteOrderMark_StopsTheStart(string key, string value)
+    {
+        using IHost host = TestHost.Builder([.. TestHost.InMemory(), ('\uFEFF' + key, value)]).AddPaxtor().Build();
+
+        OptionsValidationException error = await Assert.ThrowsAsync<OptionsValidationException>(() => host.StartAsync());
+
+        Assert.Contains($"{key} begins with a byte order mark", error.Message, StringComparison.Ordinal);
+    }
+
     private static string Pad(string form, string value) => form.Replace("{}", value, StringComparison.Ordinal);
 
     private static PaxtorOptions Options(string directory) =>
