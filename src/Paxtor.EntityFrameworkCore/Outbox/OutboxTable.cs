@@ -15,8 +15,8 @@ internal sealed record WaitingRow(OutboxRow Row, bool IsCopy);
 /// <remarks>
 /// <para>A relayed row is marked, and deleted only later: if the answer to its commit was lost, EF Core inserts a copy
 /// with the same id, which the mark identifies.</para>
-/// <para>Most statements are plain SQL. EF Core would log each poll, <c>SaveChanges</c> would run the application's
-/// overrides, and <c>ExecuteUpdate</c> is not binary compatible between the supported versions.</para>
+/// <para>Most statements are plain SQL. EF Core would log each poll, and <c>SaveChanges</c> would run the
+/// application's overrides.</para>
 /// </remarks>
 internal sealed class OutboxTable
 {

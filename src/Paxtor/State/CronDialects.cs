@@ -18,7 +18,7 @@ internal static partial class CronDialects
     private static readonly string[] Days = DateTimeFormatInfo.InvariantInfo.DayNames;
     private static readonly string[] Months = DateTimeFormatInfo.InvariantInfo.MonthNames;
 
-    /// <summary>Returns the expression to store: five fields if they suffice, since older nodes need that.</summary>
+    /// <summary>Returns the expression to store: five fields if they suffice, so that equal schedules match.</summary>
     /// <exception cref="ArgumentException">The expression is ambiguous, or of Amazon EventBridge.</exception>
     public static string Translate(string expression)
     {

@@ -19,10 +19,7 @@ internal sealed class CronZone(string id, Func<DateTime, TimeSpan> offsetAt)
         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789/_+-. ()"
     );
 
-    /// <summary>
-    /// The id to store. A Windows id that this machine lacks becomes the IANA id, which a node of an earlier release on
-    /// such a machine can read.
-    /// </summary>
+    /// <summary>The id to store. A Windows id that this machine lacks becomes the IANA id.</summary>
     public string Id => id;
 
     /// <summary>Returns the offset at a time in UTC.</summary>

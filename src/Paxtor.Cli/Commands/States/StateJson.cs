@@ -36,7 +36,7 @@ internal sealed class StateJson
 
     public bool IsNull => Bytes.Span.SequenceEqual("null"u8);
 
-    /// <summary>Whether any program can read it as a property of a line, and older versions can import it.</summary>
+    /// <summary>Whether any program can read it as a property of a line.</summary>
     public bool IsPortable => ProblemOf(Bytes.Span, UsualDepth) is null && !IsNull && Utf8.IsValid(Bytes.Span);
 
     /// <summary>
