@@ -128,7 +128,9 @@ public sealed class PaddedSettingsTests : IDisposable
     {
         using IHost host = TestHost.Builder([.. TestHost.InMemory(), ('\uFEFF' + key, value)]).AddPaxtor().Build();
 
-        OptionsValidationException error = await Assert.ThrowsAsync<OptionsValidationException>(() => host.StartAsync());
+        OptionsValidationException error = await Assert.ThrowsAsync<OptionsValidationException>(() =>
+            host.StartAsync()
+        );
 
         Assert.Contains($"{key} begins with a byte order mark", error.Message, StringComparison.Ordinal);
     }
