@@ -35,12 +35,6 @@ if [ ! -d "$built" ]; then
     dotnet build "$sources/release.slnf" -c Release -v q -clp:NoSummary --disable-build-servers \
         -p:RunAnalyzers=false -p:NuGetAudit=false -p:TreatWarningsAsErrors=false -p:RollForward=LatestMajor >&2
     for project in "${projects[@]}"; do cp -R "$sources/${project%/*}"/bin/Release/*/. "$draft"; done
-    # From the fourth release on, one program holds all workers.
-    if [ ! -e "$draft/LockWorker" ]; then
-        # shellcheck disable=SC2016 # The script expands these.
-        printf '%s\n' '#!/bin/sh' 'exec "${0%/*}/TestWorker" lock "$@"' >"$draft/LockWorker"
-        chmod +x "$draft/LockWorker"
-    fi
     # Another run may have been faster.
     mv -T "$draft" "$built" || [ -d "$built" ]
 fi

@@ -7,7 +7,7 @@ internal static class OldRelease
     private static readonly TimeSpan BuildLimit = TimeSpan.FromMinutes(30);
 
     /// <summary>
-    /// Returns the folder with <c>Paxtor.Cli</c> and <c>LockWorker</c>, which is built from git once. The variable
+    /// Returns the folder with <c>Paxtor.Cli</c> and <c>TestWorker</c>, which is built from git once. The variable
     /// <c>PAXTOR_OLD_BUILD</c> may name another folder.
     /// </summary>
     public static async Task<string> BuildAsync()

@@ -28,7 +28,10 @@ public sealed class UpgradeTests
             Assert.Equal(0, (await ChildProcess.RunAsync(old, "secret", "new", secret)).Code);
         await using Cluster cluster = new(old, secret);
         await using Load load = new(cluster.Quorum, workers: 4, TimeToLive, arguments =>
-            ChildProcess.Start(Path.Combine(built, "LockWorker"), secret is null ? arguments : [.. arguments, secret])
+            ChildProcess.Start(
+                Path.Combine(built, "TestWorker"),
+                secret is null ? ["lock", .. arguments] : ["lock", .. arguments, secret]
+            )
         );
         await UpgradeAsync(cluster, load, old);
         foreach (string worker in load.Names)

@@ -6,7 +6,7 @@ namespace Paxtor.EntityFrameworkCore.Tests;
 public sealed class InjectedContextTests
 {
     [Fact]
-    public async Task ActorThatInjectsAContext_IsOnlyAWarning_EvenIfStrict()
+    public async Task ActorThatInjectsAContext_IsOnlyAWarning()
     {
         await using TestCluster cluster = new();
         TestLog log = new();
