@@ -22,7 +22,7 @@ internal sealed partial class ClusterWriter
         await File.WriteAllLinesAsync(Path.Combine(target, "queues.txt"), lines);
     }
 
-    /// <summary>Leaves declared jobs and jobs with a request context. A single voter also gets tenants' outboxes.</summary>
+    /// <summary>Leaves declared jobs, jobs with a request context and, on a single voter, tenants' outboxes.</summary>
     private async Task WriteBillingAsync(PaxtorNode client)
     {
         await Billing.WriteAsync(client, o => Configure(o, "biller", number: 0));

@@ -71,7 +71,7 @@ internal static class CSharpExamples
     /// <summary>Returns the errors and warnings, each with its line in the page.</summary>
     public static Task<List<Diagnostic>> ProblemsAsync(Page page) => ProblemsAsync(page, Tree.Read(ContextFile));
 
-    /// <summary>The same for a page of another commit, with the text of that commit's <see cref="ContextFile"/>.</summary>
+    /// <summary>The same for a page of another commit, with that commit's <see cref="ContextFile"/>.</summary>
     public static async Task<List<Diagnostic>> ProblemsAsync(Page page, string context)
     {
         CodeBlock[] blocks = [.. page.Blocks.Where(static b => b.Language == "csharp")];

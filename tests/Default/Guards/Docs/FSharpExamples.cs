@@ -2,7 +2,7 @@ using System.Reflection;
 
 namespace Docs;
 
-/// <summary>Compiles F# blocks. The blocks of a page are one module, and all share one run of the slow compiler.</summary>
+/// <summary>Compiles F# blocks in one run of the slow compiler. The blocks of a page are one module.</summary>
 internal static class FSharpExamples
 {
     private static readonly string Compiler = typeof(FSharpExamples)

@@ -5,7 +5,7 @@ using Paxtor.JobQueues;
 
 namespace Paxtor.Formats.Tests;
 
-/// <summary>Checks that the next version of <see cref="Billing"/> continues on the jobs that a release has left.</summary>
+/// <summary>Checks that the next version of <see cref="Billing"/> continues on the jobs of a release.</summary>
 internal static class BillingAssert
 {
     private const string Queue = Billing.Queue;

@@ -47,7 +47,7 @@ public sealed record Fixture(string Release, int Voters = 1, bool IsOnEtcd = fal
     /// <summary>The first four releases have no job queues or outbox.</summary>
     public bool HasQueues => Array.IndexOf(All, Release) >= 4;
 
-    /// <summary>The first five releases have no declared jobs, request contexts of jobs or outboxes of tenants.</summary>
+    /// <summary>The first five releases have no declared jobs, contexts of jobs or tenants' outboxes.</summary>
     public bool HasTenants => Array.IndexOf(All, Release) >= 5;
 
     public IReadOnlyList<LockKey> Keys => Samples.KeysOf(Voters);

@@ -30,7 +30,7 @@ internal sealed partial record Failure(string Subject, string Message)
         int Number(string group) => int.Parse(place.Groups[group].Value, CultureInfo.InvariantCulture);
     }
 
-    /// <summary>Returns the last part of the first name in some code: <c>Add</c> for <c>options.Add&lt;T&gt;()</c>.</summary>
+    /// <summary>Returns the last part of the first name in some code: <c>Add</c> for <c>list.Add(x)</c>.</summary>
     public static string SubjectOf(string code) => DottedName().Match(code).Value.Split('.')[^1];
 
     public override string ToString() => $"{Message} [`{Subject}`]";

@@ -77,7 +77,8 @@ public sealed class StateAnalyzerTests
     [Theory]
     [InlineData("public class P(DurableState<int> state) : IC { public ValueTask F() => state.SaveAsync(1); }")]
     [InlineData(
-        "[Process] public class P : IReminderHandler { public ValueTask OnReminderAsync(Reminder r, CancellationToken cancellationToken) => default; }"
+        "[Process] public class P : IReminderHandler "
+            + "{ public ValueTask OnReminderAsync(Reminder r, CancellationToken token) => default; }"
     )]
     public async Task ProcessWithAState_NeedsAName(string process)
     {
