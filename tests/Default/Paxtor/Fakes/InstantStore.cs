@@ -8,7 +8,12 @@ namespace Paxtor.Tests.Fakes;
 /// </summary>
 internal sealed class InstantStore(EventLoop loop) : ICoordinationStore
 {
-    private static readonly OperationResult[] Nothing = [new(OperationKind.Get, [], 0), new(OperationKind.Put, [], 0)];
+    private static readonly OperationResult[] Nothing =
+    [
+        new(OperationKind.Get, [], 0),
+        new(OperationKind.Put, [], 0),
+        new(OperationKind.Get, [], 0),
+    ];
     private long revision = 1;
 
     public EventLoop Loop => loop;

@@ -66,12 +66,10 @@ public sealed class CancelledReminderTests : IAsyncLifetime
         Assert.Equal(isKept ? 1 : 0, await only.Clerk("a").CountRemindersAsync());
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task Reminder_ThatOutlastsItsTimeInAShutdown_IsKept_OnlyIfItTakesTheToken(bool takesToken)
+    [Fact]
+    public async Task Reminder_ThatOutlastsItsTimeInAShutdown_IsKept()
     {
-        void Add(IServiceCollection s) => _ = takesToken ? s.AddProcess<Clerk>() : s.AddProcess<TokenlessClerk>();
+        static void Add(IServiceCollection s) => s.AddProcess<Clerk>();
         await using Instance first = await new Instance(voter, desk, Add).StartAsync();
         ProcessContext actor = await BeginReminderAsync(first);
         Task stop = first.Host.StopAsync();
@@ -82,7 +80,7 @@ public sealed class CancelledReminderTests : IAsyncLifetime
 
         // Its host does not start, so it delivers no reminder.
         await using Instance next = new(voter, desk, Add);
-        Assert.Equal(takesToken ? 1 : 0, await next.Clerk("a").CountRemindersAsync());
+        Assert.Equal(1, await next.Clerk("a").CountRemindersAsync());
         Assert.False(first.Log.Has("Error:"), first.Log.ToString());
     }
 

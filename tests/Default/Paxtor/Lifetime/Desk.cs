@@ -131,15 +131,6 @@ internal class Clerk(Desk desk, PaxtorNode node, ProcessContext context)
 internal sealed class InterleavedClerk(Desk desk, PaxtorNode node, ProcessContext context) : Clerk(desk, node, context);
 
 [Process("clerk")]
-internal sealed class TokenlessClerk(Desk desk, PaxtorNode node, ProcessContext context)
-    : ClerkBase(desk, node, context),
-        IReminderHandler
-{
-    public ValueTask OnReminderAsync(Reminder reminder, CancellationToken cancellationToken) =>
-        WorkAsync(CancellationToken.None);
-}
-
-[Process("clerk")]
 internal sealed class TidyClerk(Desk desk, PaxtorNode node, ProcessContext context)
     : ClerkBase(desk, node, context),
         IProcessStop

@@ -40,17 +40,11 @@ internal sealed class ReminderMessage(
         await handler.OnReminderAsync(reminder, cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
 
         // A handler may return early instead of throwing. One that cancels its own token, by exiting, has finished.
-        if (cancellationToken.IsCancellationRequested && !cell.HasChosenExit && TakesToken(handler))
+        if (cancellationToken.IsCancellationRequested && !cell.HasChosenExit)
             throw new OperationCanceledException(cancellationToken);
     }
 
     protected override void Handled(ProcessCell cell) => handled(reminder);
 
     protected override void Failed(Exception error) => failed(reminder, error);
-
-    private static bool TakesToken(IReminderHandler handler)
-    {
-        Func<Reminder, CancellationToken, ValueTask> implementation = handler.OnReminderAsync;
-        return implementation.Method.DeclaringType != typeof(IReminderHandler);
-    }
 }

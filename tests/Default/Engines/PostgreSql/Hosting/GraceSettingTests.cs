@@ -20,7 +20,7 @@ public sealed class GraceSettingTests
     [InlineData("strict actor", "OnLost", "Fence", 10)]
     [InlineData("singleton", "SessionTimeToLive", "2s", 0)]
     [InlineData("singleton", "SessionTimeToLive", "3597s", 3)]
-    [InlineData("singleton", "SessionCrashDelay", "1h", 0)]
+    [InlineData("singleton", "SessionCrashDelay", "3590s", 0)]
     [InlineData("singleton", "SessionGrace", "0s", 0)]
     [InlineData("locks", "SessionGrace", "1500ms", 2)]
     public void Grace_LengthensOnlyTheLeasesThatNeedIt(string owner, string setting, string value, int seconds)
