@@ -166,7 +166,7 @@ public sealed class ReleaseScriptTests : IAsyncLifetime
     {
         await TypeAsync($"{Release} --skip-tests v1.2.3-rc.1");
 
-        Assert.Equal([.. Preparing[1..^3], .. Publishing[..^1]], Steps);
+        Assert.Equal([.. Preparing[1..^2], .. Publishing[..^1]], Steps);
         Assert.Contains("--prerelease=true", Calls[^1], StringComparison.Ordinal);
         Assert.Empty(await TypeAsync("git -C ../remote branch --list 'release/*'"));
     }

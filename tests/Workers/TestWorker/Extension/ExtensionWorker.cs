@@ -111,7 +111,9 @@ internal static class ExtensionWorker
     {
         Extensions extensions = new();
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new() { ApplicationName = "worker" });
-        builder.Logging.SetMinimumLevel(LogLevel.Debug).AddProvider(extensions);
+        builder.Logging.SetMinimumLevel(LogLevel.Debug);
+        // By a factory, or the start would take it for a call filter that a client forgot to register.
+        builder.Services.AddSingleton<ILoggerProvider>(_ => extensions);
         builder.AddPaxtor(options =>
         {
             options.Patient().Name = $"{name}@127.0.0.1";
