@@ -105,7 +105,7 @@ internal sealed record SessionRecord(string Node, long Incarnation)
             Process = read.Process,
             TakesNoWork = read.TakesNoWork,
             Backplane = read.Backplane,
-            Protocol = read.Protocol != 0 ? read.Protocol : UnwrittenProtocolOf(read),
+            Protocol = read.Protocol != 0 ? read.Protocol : 2, // Protocol 2 wrote no number.
         };
     }
 
@@ -121,13 +121,6 @@ internal sealed record SessionRecord(string Node, long Incarnation)
             return false;
         }
     }
-
-    /// <summary>
-    /// Protocols 1 and 2 write no number. Only protocol 1 lists classes without a version, since that of
-    /// <c>Supervisor</c> always fits. Its nodes without classes cannot be told from those of protocol 2.
-    /// </summary>
-    private static int UnwrittenProtocolOf(in SessionProto read) =>
-        !read.Classes.IsEmpty && read.Versions.Count == 0 ? 1 : 2;
 
     private static ulong[] ReadClasses(ReadOnlySpan<byte> packed)
     {

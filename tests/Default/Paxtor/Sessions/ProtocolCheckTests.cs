@@ -120,17 +120,12 @@ public sealed class ProtocolCheckTests
         Assert.NotNull(node.Sessions.Valid);
     }
 
-    [Theory]
-    [InlineData(false, false, 2)]
-    [InlineData(true, true, 2)]
-    [InlineData(true, false, 1)]
-    public void RecordWithoutANumber_IsOfProtocol2_UnlessItsClassesLackVersions(bool hosts, bool versions, int protocol)
+    [Fact]
+    public void RecordWithoutANumber_IsOfProtocol2()
     {
         ProtoWriter writer = new();
-        new SessionProto("other@test", 1, classes: new byte[hosts ? 8 : 0]).Write(writer);
-        if (versions)
-            new ClassVersion(1, 0, []).Write(writer, SessionProto.VersionsField);
-        Assert.Equal(protocol, SessionRecord.Decode(writer.Written).Protocol);
+        new SessionProto("other@test", 1, classes: new byte[8]).Write(writer);
+        Assert.Equal(2, SessionRecord.Decode(writer.Written).Protocol);
     }
 
     private FakeNode Start() => new(world.Simulation, world.Data, "n1@test");
