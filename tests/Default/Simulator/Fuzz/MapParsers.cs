@@ -38,7 +38,11 @@ internal static class MapParsers
                         _ = InputLines.OfText(new MemoryStream(bytes), "list").Count()
                     ),
                 Seeds("\xEF\xBB\xBF" + "a\r\nb\n", "\xFF\xFE" + "a\0\r\0\n\0", "a\rb\r")
-            ),
+            )
+            {
+                // The reader's buffers, which hold more than a pipe does.
+                ExtraBytes = 1 << 20,
+            },
         ];
 
     private static byte[][] Seeds(params string[] texts) => [.. texts.Select(Encoding.Latin1.GetBytes)];
