@@ -39,9 +39,10 @@ public sealed class ManyNodesTests(ITestOutputHelper output)
         Assert.Equal(sessions, crowd.Clients.Select(Crowd.SessionOf));
 
         // A new node reads all members, once to check their protocols and once for its list, and
-        // each of them is told of it.
+        // each of them is told of it. The check takes a request and a reply for each further page of members.
+        int pageFrames = count / 100;
         AssertAtMost("start with all others", start / count, frames: 70 + count, bytes: 300 * count);
-        AssertAtMost("later join", (joins - idle) / LateNodes, frames: 40 + count, bytes: 400 * count);
+        AssertAtMost("later join", (joins - idle) / LateNodes, frames: 40 + count + pageFrames, bytes: 400 * count);
         AssertAtMost("lock and release", (pairs - calm) / Pairs, frames: 5.1, bytes: 460);
         AssertAtMost("10 s of a node with a failover", failover / count, frames: 16, bytes: 500);
         Costs second = idle / count / Window.TotalSeconds;
