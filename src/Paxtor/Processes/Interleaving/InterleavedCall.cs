@@ -74,6 +74,7 @@ internal sealed class InterleavedCall(ProcessCell cell, ProcessMessage message, 
             cell.Runtime.Budget.Remove(cell, message);
             if (isRejected)
             {
+                RunsHandler = false;
                 message.Reject(cell.Pid);
                 return true;
             }

@@ -214,6 +214,8 @@ internal sealed class IncomingCall<TContract, TRequest, TResult>
     /// </summary>
     private ReplyAddress End(ProcessCell? cell)
     {
+        // Until the reply is sent, only this tells a CycleSearch that the call does not wait in the mailbox.
+        cell?.EndHandler();
         if (handler is { } own)
         {
             handler = null;

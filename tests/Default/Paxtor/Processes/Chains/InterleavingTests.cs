@@ -45,6 +45,27 @@ public sealed class InterleavingTests
         Assert.Contains("desk 1 → stock 7 → desk 1", error.Fault.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task ACallBackWhoseReplyIsSlowToWrite_IsNoCycle(bool yields)
+    {
+        await using Shop shop = await Shop.StartAsync(isSpread: true);
+        int answer = shop.Step(async _ =>
+        {
+            if (yields)
+                await Task.Yield();
+            return "back";
+        });
+        int whileWriting = shop.Step(async _ =>
+        {
+            await Task.Run(shop.SweptAsync).ConfigureAwait(false);
+            return "";
+        });
+        int inStock = shop.Step(async s => (await s.Names.Get<IDesk>(1).PrintAsync(answer, whileWriting)).Text);
+        Assert.Equal("back", await shop.Desk.OpenAsync(shop.Step(s => s.Names.Get<IStock>(7).RunAsync(inStock))));
+    }
+
     [Fact]
     public async Task ACycleThroughACallBack_IsFound()
     {

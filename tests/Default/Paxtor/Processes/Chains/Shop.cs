@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.Json.Serialization;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -45,6 +47,25 @@ internal interface IDesk : IScripted
 
     [AlwaysInterleave]
     ValueTask<string> PeekAsync(int step, CancellationToken cancellationToken = default);
+
+    ValueTask<Receipt> PrintAsync(int step, int whileWriting);
+}
+
+/// <summary>A result that runs the test's code while it is serialized.</summary>
+[JsonConverter(typeof(Converter))]
+internal sealed record Receipt(string Text, Action? WhileWriting = null)
+{
+    internal sealed class Converter : JsonConverter<Receipt>
+    {
+        public override Receipt Read(ref Utf8JsonReader reader, Type type, JsonSerializerOptions options) =>
+            new(reader.GetString()!);
+
+        public override void Write(Utf8JsonWriter writer, Receipt value, JsonSerializerOptions options)
+        {
+            value.WhileWriting?.Invoke();
+            writer.WriteStringValue(value.Text);
+        }
+    }
 }
 
 internal abstract class Scripted(Shop shop, INames names, ProcessContext context, DurableState<int> state)
@@ -91,6 +112,9 @@ internal abstract class Scripted(Shop shop, INames names, ProcessContext context
         Token = cancellationToken;
         return RunAsync(step);
     }
+
+    public async ValueTask<Receipt> PrintAsync(int step, int whileWriting) =>
+        new(await RunAsync(step), () => Tell(whileWriting));
 
     public void Tell(int step) => RunAsync(step).AsTask().GetAwaiter().GetResult();
 
