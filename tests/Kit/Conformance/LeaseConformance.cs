@@ -9,10 +9,10 @@ public abstract class LeaseConformance : StoreConformance
     /// <summary>The time to live of a lease that must expire, but not during a stall of a busy machine.</summary>
     private TimeSpan Expiring => Harness.ShortestLease + TimeSpan.FromSeconds(5);
 
-    private async Task<LeaseId> Grant(TimeSpan? timeToLive = null)
+    private async Task<LeaseId> Grant()
     {
         LeaseId lease = NewLease();
-        await Store.GrantLeaseAsync(lease, timeToLive ?? Lasting);
+        await Store.GrantLeaseAsync(lease, Lasting);
         return lease;
     }
 
@@ -22,25 +22,27 @@ public abstract class LeaseConformance : StoreConformance
     public Task Grant_AnswersAtLeastTheTimeAskedForInWholeSeconds() =>
         OnLoop(async () =>
         {
-            Assert.Equal(TimeSpan.FromSeconds(60), await Store.GrantLeaseAsync(NewLease(), TimeSpan.FromSeconds(60)));
-            Assert.Equal(TimeSpan.FromSeconds(60), await Store.GrantLeaseAsync(NewLease(), TimeSpan.FromSeconds(59.2)));
-            Assert.True(
-                await Store.GrantLeaseAsync(NewLease(), TimeSpan.FromMilliseconds(1)) >= TimeSpan.FromSeconds(1)
-            );
+            Assert.Equal(Lasting, await Store.GrantLeaseAsync(NewLease(), Lasting));
+            Assert.Equal(Lasting, await Store.GrantLeaseAsync(NewLease(), Lasting - TimeSpan.FromSeconds(0.8)));
+            LeaseId brief = NewLease();
+            Assert.True(await Store.GrantLeaseAsync(brief, TimeSpan.FromMilliseconds(1)) >= TimeSpan.FromSeconds(1));
+            // It must not outlast this test, but may have expired already.
+            Exception? error = await Record.ExceptionAsync(async () => await Store.RevokeLeaseAsync(brief));
+            Assert.True(error is null or LeaseNotFoundException, $"{error}");
         });
 
     [Fact]
     public Task Grant_Repeated_SaysThatTheLeaseExists() =>
         OnLoop(async () =>
         {
-            LeaseId lease = await Grant(TimeSpan.FromSeconds(60));
+            LeaseId lease = await Grant();
             LeaseExistsException error = await Fails<LeaseExistsException>(async () =>
-                await Store.GrantLeaseAsync(lease, TimeSpan.FromSeconds(60))
+                await Store.GrantLeaseAsync(lease, Lasting)
             );
             Assert.Equal(lease, error.Lease);
-            Assert.Equal(TimeSpan.FromSeconds(60), await Store.KeepAliveAsync(lease));
+            Assert.Equal(Lasting, await Store.KeepAliveAsync(lease));
             await Store.RevokeLeaseAsync(lease);
-            await Store.GrantLeaseAsync(lease, TimeSpan.FromSeconds(60));
+            await Store.GrantLeaseAsync(lease, Lasting);
         });
 
     [Fact]
@@ -168,9 +170,9 @@ public abstract class LeaseConformance : StoreConformance
             LeaseId lease = NewLease();
             long asked = Store.Loop.Time.GetTimestamp();
             TimeSpan granted = await Store.GrantLeaseAsync(lease, Expiring);
-            long revision = await Put("a", "1", lease);
-            await Put("b", "1", lease);
-            WatchRecorder watch = Watch(Prefix(), revision + 2);
+            await Put("a", "1", lease);
+            long revision = await Put("b", "1", lease);
+            WatchRecorder watch = Watch(Prefix(), revision + 1);
             await watch.Await(2, granted + Wait.Limit);
             Assert.True(Since(asked) >= granted, $"It ended after {Since(asked)}, and was granted for {granted}.");
             Assert.Equal((WatchEventKind.Delete, 1), (watch.Events[0].Kind, watch.Batches.Count));

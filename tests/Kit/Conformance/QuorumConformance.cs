@@ -19,7 +19,6 @@ public abstract class QuorumConformance : StoreConformance
             LeaseId lease = NewLease();
             await Store.GrantLeaseAsync(lease, Lasting);
             await Put("kept", "1", lease);
-            long before = await Revision();
             await Harness.SetQuorumAsync(false);
             Assert.False(Store.HasQuorum);
             LeaseId refused = NewLease();
@@ -36,8 +35,8 @@ public abstract class QuorumConformance : StoreConformance
                 await request;
             await Harness.SetQuorumAsync(true);
             Assert.True(Store.HasQuorum);
-            Assert.Equal(before, await Revision());
-            Assert.NotNull(await Get("kept"));
+            // The revision may have risen, since a new leader of the embedded engine writes checkpoints of leases.
+            Assert.Equal("kept", NamesOf(await Read(Operation.Get(Prefix()))));
             await Fails<LeaseNotFoundException>(async () => await Store.KeepAliveAsync(refused));
         });
 

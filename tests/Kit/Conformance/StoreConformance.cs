@@ -11,7 +11,8 @@ namespace Paxtor.Tests.Conformance;
 public abstract class StoreConformance
 {
     /// <summary>
-    /// The time to live of leases with keys. If one expired during a later test, it would change the revision there.
+    /// The time to live of every lease that a test leaves behind. A shorter one would change the revision in a later
+    /// test, even without keys: the embedded engine writes a checkpoint when half of a lease's time has passed.
     /// </summary>
     protected static readonly TimeSpan Lasting = TimeSpan.FromMinutes(30);
 
