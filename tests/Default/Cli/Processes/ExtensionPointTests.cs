@@ -6,12 +6,13 @@ public sealed class ExtensionPointTests
 {
     private const string Points =
         "logger log-level measurement sampler span-start span-stop lost-callback placement constructor handler "
-        + "serializer deserializer incoming-filter outgoing-filter store-open store-save context/call scheduler/call "
+        + "serializer deserializer incoming-filter outgoing-filter store-open store-save scheduler/call "
         + "scheduler/acquire scheduler/query scheduler/upgrade scheduler/release scheduler/owner";
 
-    // .NET itself aborts the process if a synchronization context throws for the continuation of any Task.
+    // .NET itself aborts the process if a synchronization context throws for the continuation of any Task. A call
+    // is such a Task whenever it must find its actor first.
     [Theory]
-    [InlineData("block", "context/acquire context/release")]
+    [InlineData("block", "context/call context/acquire context/release")]
     [InlineData("throw", "exception-message")]
     public Task BrokenExtension_LocksActorsAndJobsKeepWorking(string fault, string more) =>
         RunAsync(fault, $"{Points} {more}".Split(' '));
