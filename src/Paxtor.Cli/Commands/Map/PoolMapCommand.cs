@@ -25,9 +25,9 @@ internal static class PoolMapCommand
 
         With --plus: {+/} {+.} {..} {/..} {##} {0#} {:-default} {:2:3} {#prefix} {%suffix} {/old/new} {^^a} {,,A}
 
-        Exit codes: 0 all commands succeeded, or --halt found enough that did; 1 some failed; 64 usage error; 74 all
-        hosts were lost, or output cannot be written; 78 invalid configuration or input, or no usable host; 130
-        interrupted; 141 the output pipe was closed.
+        Exit codes: 0 all commands succeeded, or --halt found enough that did; 1 some failed, also if --resume has
+        skipped them; 64 usage error; 74 all hosts were lost, or output cannot be written; 78 invalid configuration or
+        input, or no usable host; 130 interrupted; 141 the output pipe was closed.
 
         Examples:
           ls *.png | paxtor pool map convert {} {.}.jpg

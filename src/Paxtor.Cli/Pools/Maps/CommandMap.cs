@@ -242,7 +242,14 @@ internal sealed class CommandMap : IDisposable
 
         if (ended > 0 && !isHalted)
             WarnOfUnmatched();
-        return failed == 0 || hasReachedGoal ? ExitCodes.Ok : ExitCodes.Failed;
+        if (hasReachedGoal)
+            return ExitCodes.Ok;
+        int skipped = options.Completed?.TakenFailures ?? 0;
+        if (skipped > 0)
+            Output.Warn(
+                $"{skipped} of the skipped commands failed in an earlier run. Use --resume-failed to run them again."
+            );
+        return failed + skipped == 0 ? ExitCodes.Ok : ExitCodes.Failed;
     }
 
     private void WarnOfUnmatched()

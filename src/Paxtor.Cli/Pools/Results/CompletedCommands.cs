@@ -72,6 +72,9 @@ internal sealed class CompletedCommands
     /// <summary>The number of its commands that nothing has matched yet.</summary>
     public int Unmatched { get; private set; }
 
+    /// <summary>The number of commands that were taken off the list although they had failed.</summary>
+    public int TakenFailures { get; private set; }
+
     /// <summary>Whether any command may still be found.</summary>
     public bool HasMore => Unmatched > 0 || last is not null;
 
@@ -102,6 +105,7 @@ internal sealed class CompletedCommands
         {
             last = null;
             restore(line);
+            TakenFailures += entry.HasFailed ? 1 : 0;
             return true;
         }
 
@@ -112,9 +116,26 @@ internal sealed class CompletedCommands
         int next = at + entries[at].Line;
         if (next == count || entries[next].Hash != hash || needsNumber && next > at)
             return false;
+        if (!needsNumber && next == at)
+            PutFailuresLast(at);
         entries[at].Line++;
         Unmatched--;
+        TakenFailures += entries[next].HasFailed ? 1 : 0;
         return IsSameBlock(entries[next], block);
+    }
+
+    /// <summary>
+    /// Lets the successes of a command be taken first. One that failed may have succeeded later under another number,
+    /// after the inputs were reordered.
+    /// </summary>
+    private void PutFailuresLast(int first)
+    {
+        int end = first;
+        int successes = 0;
+        for (; end < count && entries[end].Hash == entries[first].Hash; end++)
+            successes += entries[end].HasFailed ? 0 : 1;
+        for (int i = first; i < end; i++)
+            entries[i].HasFailed = i - first >= successes;
     }
 
     /// <summary>GNU parallel logs no length for --pipe-part.</summary>

@@ -38,5 +38,21 @@ public sealed class ResumeTests : IDisposable
         Assert.Matches(warning, errors);
     }
 
+    [Theory]
+    [InlineData("a b", "1 a\n2 b", 1)]
+    [InlineData("b c", "1 a\n2 b", 0)]
+    [InlineData("a", "1 a\n2 a", 0)]
+    [InlineData("a a", "1 a\n2 a", 1)]
+    public async Task SkippedFailure_FailsTheRun(string inputs, string logged, int expected)
+    {
+        // The first command has failed.
+        await File.WriteAllLinesAsync(
+            folder["log"],
+            logged.Split('\n').Select(static (l, i) => $"{l[0]}\t:\t1\t1\t0\t0\t{(i == 0 ? 3 : 0)}\t0\ttrue {l[2]}")
+        );
+        (int code, _, string errors) = await Shell.RunAsync(folder.Path, $"{Resume} true ::: {inputs}");
+        Assert.Equal((expected, expected == 1), (code, errors.Contains("--resume-failed", StringComparison.Ordinal)));
+    }
+
     public void Dispose() => folder.Dispose();
 }
