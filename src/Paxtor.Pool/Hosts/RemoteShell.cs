@@ -5,6 +5,26 @@ namespace Paxtor.Pool.Hosts;
 /// <param name="Arguments">Its arguments before the host and the command.</param>
 internal sealed record RemoteShell(string Program, IReadOnlyList<string> Arguments)
 {
+    /// <summary>Overrides what the user's configuration may set for interactive logins.</summary>
+    private static readonly string[] PlainSession =
+    [
+        // With "auto", the first ssh would carry all others, and its end would be theirs. It still uses a shared
+        // connection that the user has opened.
+        "ControlMaster=no",
+        // A terminal would echo the worker's secret, and alter the bytes of its program.
+        "RequestTTY=no",
+        "RemoteCommand=none",
+        // A local command shares ssh's standard input and output.
+        "PermitLocalCommand=no",
+        // Only the first connection gets the ports of the user's forwardings.
+        "ExitOnForwardFailure=no",
+        // OpenSSH before 8.7 lacks the next three. A list of them would replace the user's own IgnoreUnknown.
+        "IgnoreUnknown=*",
+        "SessionType=default",
+        "StdinNull=no",
+        "ForkAfterAuthentication=no",
+    ];
+
     /// <summary>The default of <see cref="PoolOptions.RemoteShellArguments"/>.</summary>
     public static IReadOnlyList<string> DefaultSshArguments =>
         ["-T", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "-o", "ServerAliveInterval=15"];
@@ -23,10 +43,9 @@ internal sealed record RemoteShell(string Program, IReadOnlyList<string> Argumen
     /// <param name="forwards">Options of ssh.</param>
     public string[] ArgumentsFor(string host, string script, params string[] forwards)
     {
-        // With "ControlMaster auto" in the user's configuration, the first ssh would carry all others, and its end
-        // would be theirs. It still uses a shared connection that the user has opened. Wrappers may not take -o.
-        string[] unshared = IsOpenSsh(Name) ? ["-o", "ControlMaster=no"] : [];
-        return [.. Arguments, .. forwards, .. unshared, host, ForLoginShell(script)];
+        // Wrappers may not take -o.
+        IEnumerable<string> plain = IsOpenSsh(Name) ? PlainSession.SelectMany(static o => (string[])["-o", o]) : [];
+        return [.. Arguments, .. forwards, .. plain, host, ForLoginShell(script)];
     }
 
     /// <summary>

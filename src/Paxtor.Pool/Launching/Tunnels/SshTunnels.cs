@@ -126,7 +126,6 @@ internal sealed partial class SshTunnels(TimeSpan patience, TimeProvider time, I
         }
     }
 
-    // Without ExitOnForwardFailure: the forwardings in a user's ~/.ssh/config fail for all but the first connection.
     private Tunnel Start(string host, RemoteShell shell, TunnelPorts ports, JoinCredentials master)
     {
         // A master with a loopback address listens only there. The ssh of Windows would take "localhost" for ::1.

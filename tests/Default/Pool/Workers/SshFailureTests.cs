@@ -178,6 +178,40 @@ public sealed class SshFailureTests
         await sshd.WhenIdleAsync();
     }
 
+    [Fact]
+    [Trait("Run", "Full")]
+    public async Task OptionsForInteractiveUse_InTheUsersConfiguration_StopNoWorker()
+    {
+        await using Sshd sshd = await Sshd.StartAsync();
+        await File.AppendAllTextAsync(
+            sshd.Arguments[^1],
+            $"""
+            RemoteCommand tmux new -A
+            RequestTTY force
+            PermitLocalCommand yes
+            LocalCommand read line
+            LocalForward 127.0.0.1:{sshd.Port} 127.0.0.1:{sshd.Port}
+            RemoteForward {sshd.Port} 127.0.0.1:{sshd.Port}
+            ExitOnForwardFailure yes
+            SessionType none
+            StdinNull yes
+            ForkAfterAuthentication yes
+            IgnoreUnknown UseKeychain
+            UseKeychain yes
+
+            """
+        );
+        PoolOptions options = Options(new PoolHost(Sshd.HostA) { Workers = 2 });
+        options.RemoteShellArguments = ["-F", sshd.Arguments[^1]];
+        await using (WorkerPool pool = await WorkerPool.StartAsync(options))
+        {
+            Assert.Empty(pool.Report.Failures);
+            Assert.Equal(3, await pool.RunAsync(() => Math.Max(2, 3)));
+        }
+
+        await sshd.WhenIdleAsync();
+    }
+
     private static PoolOptions Options(params PoolHost[] hosts) =>
         new()
         {
