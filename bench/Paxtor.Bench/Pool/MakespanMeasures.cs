@@ -90,6 +90,5 @@ internal static class MakespanMeasures
         return [.. Enumerable.Range(0, Jobs).Select(_ => (int)(sizes.Draw(random) * MeanMicroseconds))];
     }
 
-    private static double BoundOf(int[] jobs) =>
-        Math.Max(jobs.Sum(static j => (double)j) / Math.Min(Environment.ProcessorCount, Workers), jobs.Max()) / 1e6;
+    private static double BoundOf(int[] jobs) => MakespanRow.BoundOf(jobs, Environment.ProcessorCount);
 }

@@ -1,4 +1,5 @@
 using Paxtor.Bench.Headline;
+using Paxtor.Bench.Pool;
 using Paxtor.Bench.Queues;
 using Paxtor.Bench.Reporting;
 
@@ -14,6 +15,20 @@ public sealed class BenchFigureTests
     [InlineData(new[] { 100.0, 4, 1, 2 }, 3)]
     [InlineData(new double[0], double.NaN)]
     public void Median_IsTheMiddle(double[] values, double median) => Assert.Equal(median, Statistics.Median(values));
+
+    [Theory]
+    [InlineData(2, 5)]
+    [InlineData(4, 2.5)]
+    [InlineData(64, 2)]
+    public void MakespanBound_IsAllWorkOnAllProcessors_OrTheLongestJob(int processors, double seconds) =>
+        Assert.Equal(seconds, MakespanRow.BoundOf([2_000_000, .. Enumerable.Repeat(1_000_000, 8)], processors));
+
+    [Fact]
+    public void Makespan_BelowItsBound_FailsTheRun()
+    {
+        Assert.Equal(2, new MakespanRow("Paxtor", "equal", 400, Seconds: 2, Bound: 2).Seconds);
+        Assert.Throws<InvalidOperationException>(() => new MakespanRow("Paxtor", "equal", 400, Seconds: 1.8, Bound: 2));
+    }
 
     [Fact]
     public void QueueTargets_CompareWithTheBestPeerThatWasMeasured()
