@@ -164,10 +164,10 @@ internal sealed class PayloadGraph
 
     private void WalkObject(INamedTypeSymbol type, Root root)
     {
-        ITypeSymbol[] derived = [.. PayloadRules.TypesIn(type, "JsonDerivedTypeAttribute")];
-        foreach (ITypeSymbol one in derived)
+        ITypeSymbol[] derived = PayloadRules.DerivedTypes(type);
+        foreach (ITypeSymbol one in derived.Concat(type.UnionCaseTypes))
             Walk(one, null, root);
-        if (type.IsAbstract)
+        if (type.IsAbstract || type.IsUnion)
             return;
         if (IsOurs(type) && root.IsState && derived.Length == 0)
             StateTypes.Add(type.OriginalDefinition);

@@ -1,6 +1,7 @@
 using System;
 using System.Collections.Generic;
 using System.Linq;
+using System.Threading;
 using Microsoft.CodeAnalysis;
 
 namespace Paxtor.Generators;
@@ -43,7 +44,14 @@ internal static class PayloadRules
                 .FirstOrDefault(static p => p is not null);
         }
 
-        ITypeSymbol[] derived = [.. TypesIn(named, "JsonDerivedTypeAttribute")];
+        if (named.IsUnion)
+        {
+            return named
+                .UnionCaseTypes.Select(c => Walk(c, $"{path}, case {Short(c)}", enter))
+                .FirstOrDefault(static p => p is not null);
+        }
+
+        ITypeSymbol[] derived = DerivedTypes(named);
         foreach (ITypeSymbol one in derived)
         {
             if (Walk(one, $"{path}, derived {Short(one)}", enter) is { } bad)
@@ -57,10 +65,23 @@ internal static class PayloadRules
                 : $"{path}: it is {(named.TypeKind == TypeKind.Interface ? "an interface" : "abstract")}, "
                     + "so its concrete type is unknown; declare the derived types with [JsonPolymorphic] and "
                     + "[JsonDerivedType], or send a concrete class"
-                    + (named.TypeKind == TypeKind.Interface ? "; an actor reference needs [ProcessContract]" : "");
+                    + (
+                        named.TypeKind == TypeKind.Interface
+                            ? "; an actor reference needs [ProcessContract]"
+                            : "; a closed class needs no attributes"
+                    );
         }
 
         return Members(named, path, enter);
+    }
+
+    /// <summary>Returns the derived types that the serializer knows: the declared ones, or a closed type's.</summary>
+    public static ITypeSymbol[] DerivedTypes(INamedTypeSymbol type)
+    {
+        ITypeSymbol[] declared = [.. TypesIn(type, "JsonDerivedTypeAttribute")];
+        return declared.Length == 0 && type.IsClosed
+            ? [.. type.GetClosedDerivedTypeInfo(CancellationToken.None).ClosedDerivedTypes]
+            : declared;
     }
 
     /// <summary>Whether a type is a contract whose values are sent as actor references.</summary>
@@ -280,11 +301,9 @@ internal static class UnsendableSymbols
     {
         if (type is IDynamicTypeSymbol || type.SpecialType == SpecialType.System_Object)
             return "it can hold any type; declare a specific type";
-        if (
-            type is IPointerTypeSymbol or IFunctionPointerTypeSymbol
-            || type.IsRefLikeType
-            || type.SpecialType is SpecialType.System_IntPtr or SpecialType.System_UIntPtr
-        )
+        if (type.SpecialType is SpecialType.System_IntPtr or SpecialType.System_UIntPtr)
+            return "it may be a memory address, and its size depends on the machine; send a number as a long";
+        if (type is IPointerTypeSymbol or IFunctionPointerTypeSymbol || type.IsRefLikeType)
             return "it is a memory address; send the value";
         if (type is IArrayTypeSymbol { Rank: > 1 })
             return "multidimensional arrays are not supported; use a jagged array";

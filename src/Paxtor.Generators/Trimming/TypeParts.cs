@@ -181,7 +181,7 @@ internal sealed class TypeParts(Compilation compilation, Action<INamedTypeSymbol
         Lines.Add($"Keep(typeof({name}));");
         Add(type.BaseType);
         Add(ItemOf(type));
-        foreach (ITypeSymbol derived in PayloadRules.TypesIn(type, "JsonDerivedTypeAttribute"))
+        foreach (ITypeSymbol derived in PayloadRules.DerivedTypes(type).Concat(type.UnionCaseTypes))
             Add(derived);
         foreach (IParameterSymbol parameter in type.InstanceConstructors.SelectMany(static c => c.Parameters))
             AddValue(parameter.Type);

@@ -98,7 +98,9 @@ internal sealed class ComputedProperties(JsonSerializerOptions options)
         {
             if (type is null || !seen.Add(type) || !options.TryGetTypeInfo(type, out JsonTypeInfo? info))
                 return;
-            if (info.Kind == JsonTypeInfoKind.None && DataField.IsLibrary(type))
+            if (UnionConverter.CasesOf(type, options) is { } cases)
+                Array.ForEach([.. cases], Walk);
+            else if (info.Kind == JsonTypeInfoKind.None && DataField.IsLibrary(type))
                 Array.ForEach(type.GenericTypeArguments, Walk);
             else if (info.Kind == JsonTypeInfoKind.None)
                 converted.Add(type);

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using System.Numerics;
 using System.Reflection;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -123,6 +124,10 @@ internal sealed class JsonMetadata(IJsonTypeInfoResolver? own, IJsonTypeInfoReso
 [JsonSerializable(typeof(float))]
 [JsonSerializable(typeof(double))]
 [JsonSerializable(typeof(decimal))]
+[JsonSerializable(typeof(BFloat16))]
+[JsonSerializable(typeof(Decimal32))]
+[JsonSerializable(typeof(Decimal64))]
+[JsonSerializable(typeof(Decimal128))]
 [JsonSerializable(typeof(char))]
 [JsonSerializable(typeof(string))]
 [JsonSerializable(typeof(byte[]))]

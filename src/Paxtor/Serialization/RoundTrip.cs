@@ -14,16 +14,20 @@ internal readonly struct RoundTrip(IPayloadSerializer serializer, Action<string>
 {
     private static readonly WeakCache<IPayloadSerializer, ValueComparer> OfOtherSerializers = new();
 
+    /// <summary>Whether JSON has U+FFFD, which may stand for half of a surrogate pair.</summary>
+    public static bool HasReplacement(ReadOnlySpan<byte> json) => json.IndexOf(@"\uFFFD"u8) >= 0;
+
     /// <summary>Writes an argument or result, and verifies it.</summary>
     /// <param name="json">The same serializer.</param>
     /// <param name="writer">Receives the bytes.</param>
     /// <param name="value">The value.</param>
     /// <param name="always">Whether to verify also a value without <see cref="Doubt"/>.</param>
+    /// <param name="checksText">Whether to verify also a value that <see cref="HasReplacement"/>.</param>
     /// <exception cref="ContractException">The value would arrive changed.</exception>
-    public void WriteMessage<T>(IJsonSerializer json, ProtoWriter writer, T value, bool always)
+    public void WriteMessage<T>(IJsonSerializer json, ProtoWriter writer, T value, bool always, bool checksText = false)
     {
         int start = writer.Length;
-        if (json.Write(writer, value) || always)
+        if (json.Write(writer, value) || always || checksText && HasReplacement(writer.Written[start..]))
             VerifyMessage(json, value, writer.Written[start..]);
     }
 

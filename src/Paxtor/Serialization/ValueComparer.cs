@@ -19,6 +19,10 @@ namespace Paxtor.Serialization;
 /// <param name="isJson">Whether the default serializer has made the copies.</param>
 internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson = true)
 {
+    public const string BrokenText =
+        "contains an unpaired surrogate, which UTF-8 cannot encode. Do not truncate a string in the middle of a "
+        + "character";
+
     private const string Changed = "is deserialized as a different value";
 
     private readonly ConcurrentDictionary<Type, Shape> shapes = new();
@@ -218,7 +222,12 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
                 object? own = field.Field.GetValue(value);
                 object? other = field.Field.GetValue(copy);
                 member = shape.IsLibrary ? member : field;
-                if (Compare(own, other, field.Field.FieldType) is not { } found)
+                // The field of a union is an object, but its value is read as the type of its case.
+                Type declared =
+                    field.Field.FieldType == typeof(object)
+                        ? other?.GetType() ?? typeof(object)
+                        : field.Field.FieldType;
+                if (Compare(own, other, declared) is not { } found)
                     continue;
                 if (field.IsVisible || field.Field.IsDefined(typeof(JsonIncludeAttribute)))
                     return found.In("." + field.Name);
@@ -370,8 +379,7 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
 
         private static string WhyNot(object value) =>
             value is string text && text.EnumerateRunes().Contains(Rune.ReplacementChar) && !text.Contains('\uFFFD')
-                ? "contains an unpaired surrogate, which UTF-8 cannot encode. Do not truncate a string in "
-                    + "the middle of a character"
+                ? BrokenText
                 : $"{Changed}. Give it a setter or constructor parameter that keeps the value as it is, "
                     + "or mark it with [JsonIgnore] if it may be lost";
     }

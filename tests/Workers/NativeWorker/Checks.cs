@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Numerics;
 using System.Text;
 using Paxtor;
 
@@ -67,6 +68,8 @@ internal static class Checks
             Stock = new() { [new Line("tea")] = 3 },
             Flags = new HashSet<int> { 9 },
             Undo = [new Line("first"), new Line("second")],
+            Extras = [new Courier(["door"]), BigInteger.Pow(10, 20), Complex.ImaginaryOne, "bag"],
+            Gift = new Line("cup"),
         };
         order = order with { Prices = order.Prices.Add("tea", 1.50m) };
         Console.WriteLine($"stored {await shop.ShowAsync()}");

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Numerics;
 using System.Text.Json.Serialization;
 using Paxtor;
 
@@ -51,6 +52,10 @@ public sealed record Order(string Text, Size? Size, Basket Basket)
 
     public Dictionary<Line, int> Stock { get; init; } = [];
 
+    public ImmutableArray<Extra> Extras { get; init; } = [];
+
+    public Extra? Gift { get; init; }
+
     public int Unknowable => throw new InvalidOperationException(Text);
 
     [JsonIgnore]
@@ -71,6 +76,15 @@ public sealed record Card : Payment
 {
     public required string Number { get; init; }
 }
+
+#pragma warning disable SYSLIB1227 // Paxtor writes the name of the case.
+public union Extra(Delivery, Line, BigInteger, Complex, string);
+#pragma warning restore SYSLIB1227
+
+[JsonPolymorphic(InferClosedTypePolymorphism = true)]
+public closed record Delivery;
+
+public sealed record Courier(List<string> Stops) : Delivery;
 
 public sealed class Basket
 {

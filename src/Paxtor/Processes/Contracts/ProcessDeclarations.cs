@@ -23,7 +23,6 @@ internal sealed class ProcessDeclarations
     private readonly ConcurrentDictionary<Type, ContractDefinition> called = new();
     private readonly ConcurrentDictionary<Type, (string Class, NameOptions Names)> byKey = new();
     private readonly FrozenDictionary<Type, string> clients;
-    private readonly IPayloadSerializer plainSerializer;
     private readonly bool? verifies;
 
     /// <summary>Checks classes and their contracts.</summary>
@@ -35,8 +34,8 @@ internal sealed class ProcessDeclarations
         clients = options.Clients.ToFrozenDictionary();
         MaxWaitingBytes = options.MaxWaitingBytes;
         CallOptions = new CallOptions { Timeout = options.CallTimeout };
-        (plainSerializer, verifies) = (options.Serializer, options.VerifyRoundTrips);
-        Serializer = new DeclaringSerializer(plainSerializer, verifies, this);
+        (PlainSerializer, verifies) = (options.Serializer, options.VerifyRoundTrips);
+        Serializer = new DeclaringSerializer(PlainSerializer, verifies, this);
         List<ProcessDeclaration> declared = [.. options.Classes.Select(c => Declare(c.Value.Type, c.Value.Names))];
         byType = declared.ToFrozenDictionary(static d => d.Type);
         byName = DuplicateNames.Refuse(
@@ -68,6 +67,9 @@ internal sealed class ProcessDeclarations
             PayloadCheck.Run(Serializer, topic.MessageType, () => $"The topic '{topic.Name}'");
     }
 
+    /// <summary>The application's serializer, without the checks of <see cref="Serializer"/>.</summary>
+    public IPayloadSerializer PlainSerializer { get; }
+
     /// <inheritdoc cref="ProcessOptions.Topics"/>
     public IReadOnlyDictionary<Type, DeclaredTopic> Topics { get; }
 
@@ -84,7 +86,7 @@ internal sealed class ProcessDeclarations
     public IPayloadSerializer Serializer { get; }
 
     /// <summary>Tells what a type does not read of stored JSON. Null with a custom serializer.</summary>
-    public JsonStateReader? JsonReader => (plainSerializer as IJsonSerializer)?.States;
+    public JsonStateReader? JsonReader => (PlainSerializer as IJsonSerializer)?.States;
 
     public IEnumerable<ProcessDeclaration> All => byType.Values;
 
@@ -97,7 +99,7 @@ internal sealed class ProcessDeclarations
     /// <summary>Makes what writes and reads the states of a node.</summary>
     public StateSerializer ForStates(TimeProvider time, ILogger log)
     {
-        StateSerializer states = new(plainSerializer, verifies, time, log) { Runtime = Runtime };
+        StateSerializer states = new(PlainSerializer, verifies, time, log) { Runtime = Runtime };
         Warn = states.Warn;
         return states;
     }

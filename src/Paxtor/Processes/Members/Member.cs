@@ -35,6 +35,9 @@ internal sealed record Member(ClusterMember Public, IReadOnlyList<ulong> Classes
     /// <summary>See <see cref="SessionRecord.Backplane"/>.</summary>
     public string Backplane { get; init; } = "";
 
+    /// <summary>See <see cref="SessionRecord.Protocol"/>.</summary>
+    public int Protocol { get; init; } = NodeProtocol.Current;
+
     public string Name => Public.Name;
 
     public long Incarnation => Public.Incarnation;

@@ -170,6 +170,7 @@ internal sealed class MemberList
                 Process = record.Process,
                 Versions = record.Versions,
                 Backplane = record.Backplane,
+                Protocol = record.Protocol,
             };
         }
         catch (WireFormatException e)

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using System.Text.Json;
@@ -140,7 +141,9 @@ internal sealed class StateObject(JsonTypeInfo info, object value)
         return type => Array.Exists(bases, type.IsAssignableTo);
 
         static Type? BaseOf(Type? type) =>
-            type is null || type.IsDefined(typeof(JsonDerivedTypeAttribute), inherit: false)
+            type is null
+            || type.IsDefined(typeof(JsonDerivedTypeAttribute), inherit: false)
+            || type.IsDefined(typeof(IsClosedTypeAttribute), inherit: false)
                 ? type
                 : BaseOf(type.BaseType);
     }

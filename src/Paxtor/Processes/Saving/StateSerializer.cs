@@ -150,7 +150,7 @@ internal sealed partial class StateSerializer(
         StrongBox<long> left = owed.GetOrAdd(typeof(T), static _ => new(FirstSaves));
         bool isOwed = left.Value > 0 && Interlocked.Decrement(ref left.Value) >= 0;
         if (
-            (verifies ?? (isOwed || isDoubtful || HasReplacement(writer.Written) || TrySpend(writer.Length)))
+            (verifies ?? (isOwed || isDoubtful || RoundTrip.HasReplacement(writer.Written) || TrySpend(writer.Length)))
             && new RoundTrip(serializer, Warn).FindLoss(value, writer.Written) is { } loss
         )
         {
@@ -163,9 +163,6 @@ internal sealed partial class StateSerializer(
             );
         }
     }
-
-    // JSON has U+FFFD for half of a surrogate pair.
-    private static bool HasReplacement(ReadOnlySpan<byte> bytes) => bytes.IndexOf(@"\uFFFD"u8) >= 0;
 
     private bool TrySpend(int bytes)
     {

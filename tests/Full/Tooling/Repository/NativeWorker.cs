@@ -16,7 +16,9 @@ internal sealed class NativeWorker(params string[] command)
         "Changes":2,"Last":"jam","Steps":[2,1]},"Weight":"NaN","Shelf":{"Item1":4,"Item2":"top"},
         "Payment":{"$type":"card","Number":"42"},"Key":"(\"a\", 1)","Owner":"","Flags":[9],
         "Undo":[{"Item":"second","Count":1},{"Item":"first","Count":1}],"Prices":{"tea":1.50},
-        "Stock":{"{\"Item\":\"tea\",\"Count\":1}":3}}
+        "Stock":{"{\"Item\":\"tea\",\"Count\":1}":3},"Extras":[{"Delivery":{"$type":"Courier","Stops":["door"]}},
+        {"BigInteger":100000000000000000000},{"Complex":[0,1]},{"String":"bag"}],
+        "Gift":{"Line":{"Item":"cup","Count":1}}}
         """.ReplaceLineEndings("");
 
     private static readonly string Built = Path.Combine(

@@ -16,6 +16,7 @@ namespace Paxtor;
 /// infinities as strings. It also restores private setters, read-only views of private fields, read-only collections,
 /// the order of stacks, and comparers set in an initializer. Types and values that it cannot restore are rejected. An
 /// unpaired surrogate may arrive as U+FFFD in a message, and is rejected in a save.</para>
+/// <para>A <c>closed</c> class and a union are written with the name of their case.</para>
 /// <para>A trimmed, Native AOT or file-based app takes type metadata from its <see cref="JsonSerializerContext"/>
 /// classes, whose options are ignored. There, members with <c>[JsonInclude]</c> or <c>[JsonConstructor]</c> must be
 /// public or internal, cache fields and fields of private types need <c>[JsonIgnore]</c>, and subclasses of collections
@@ -60,12 +61,17 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
     /// ignores those of <c>init</c> properties.
     /// </remarks>
     /// <param name="options">
-    /// The settings. The serializer copies them and adds converters for pids, actor references and exit reasons.
+    /// The settings. The serializer copies them and adds converters for pids, actor references, exit reasons, unions
+    /// and number types such as <c>BigInteger</c>. It also infers the derived types of <c>closed</c> classes.
     /// </param>
     public JsonPayloadSerializer(JsonSerializerOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
         this.options = new JsonSerializerOptions(options);
+        // A generated context would throw for a closed type, unless its own attribute has this option.
+        this.options.InferClosedTypePolymorphism |=
+            JsonSerializer.IsReflectionEnabledByDefault
+            && options.TypeInfoResolver is null or DefaultJsonTypeInfoResolver;
         ProxyJsonConverter proxies = new(this);
         foreach (
             JsonConverter converter in (JsonConverter[])
@@ -73,15 +79,17 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
                     new ExitReasonJsonConverter(),
                     new ProcessRefJsonConverter(this),
                     proxies,
+                    new NumberConverter(),
                     .. SegmentedValues.Converters,
                 ]
         )
             this.options.Converters.Add(converter);
-        IJsonTypeInfoResolver resolver = JsonMetadata.For(options, proxies);
+        IJsonTypeInfoResolver resolver = JsonMetadata.For(options, proxies).WithAddedModifier(LeaveToConverter);
         JsonSerializerOptions plain = new(this.options) { TypeInfoResolver = resolver };
         computed = new ComputedProperties(this.options);
         DictionaryKeys keys = new(this.options, plain, computed);
         this.options.Converters.Add(keys);
+        this.options.Converters.Add(new UnionConverter(plain));
         // A converter starts a serialization of its own, which would number references anew.
         if (options.ReferenceHandler is null)
             this.options.Converters.Add(new CollectionConverter());
@@ -92,7 +100,7 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
         this.options.MakeReadOnly();
         comparer = new ValueComparer(type =>
             type.IsDefined(typeof(JsonConverterAttribute), inherit: false)
-            || this.options.Converters.Any(c => c != keys && c.CanConvert(type))
+            || this.options.Converters.Any(c => c is not (DictionaryKeys or UnionConverter) && c.CanConvert(type))
         );
         states = new(() => new JsonStateReader(this.options, plain));
         // The JSON is only read by this class, as UTF-8. It is never part of a page.
@@ -153,6 +161,13 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
         bool isRaised = Doubt.IsRaised;
         Doubt.IsRaised = outer;
         return isRaised;
+    }
+
+    /// <summary>System.Text.Json also infers derived types beside a converter, and then refuses both.</summary>
+    private static void LeaveToConverter(JsonTypeInfo info)
+    {
+        if (info is { Kind: JsonTypeInfoKind.None, PolymorphismOptions: not null })
+            info.PolymorphismOptions = null;
     }
 
     private JsonTypeInfo<T> TypeInfo<T>() => (JsonTypeInfo<T>)JsonMetadata.Of(options, typeof(T), WireTypeNames.Of);

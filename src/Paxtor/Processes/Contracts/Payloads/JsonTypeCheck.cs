@@ -1,5 +1,6 @@
 using System.Linq.Expressions;
 using System.Reflection;
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -57,6 +58,10 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, ComputedPrope
             case JsonTypeInfoKind.None when ProxyJsonConverter.Made(info.Converter):
                 WalkContract(plain, path);
                 break;
+            case JsonTypeInfoKind.None when UnionConverter.CasesOf(plain, options) is { } cases:
+                foreach (Type inner in cases)
+                    Walk(inner, $"{path}, case {WireTypeNames.Of(inner)}");
+                break;
             case JsonTypeInfoKind.None:
                 if (info.Converter.GetType().Name.StartsWith("UnsupportedTypeConverter", StringComparison.Ordinal))
                     throw new ContractException(
@@ -75,8 +80,8 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, ComputedPrope
                 break;
             case JsonTypeInfoKind.Union:
                 throw new ContractException(
-                    $"{path}: it is a union, whose JSON does not say which case it holds. Use an abstract record with "
-                        + "[JsonDerivedType], or register a converter for it."
+                    $"{path}: its JSON does not say which case it holds. Declare it as a C# union, or register a "
+                        + "converter for it."
                 );
             case JsonTypeInfoKind.Object when plain.Namespace == nameof(Paxtor):
                 WalkOwn(info, plain, path);
@@ -176,15 +181,7 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, ComputedPrope
         if (type.IsAbstract || type.IsInterface)
         {
             if (info.PolymorphismOptions is not { DerivedTypes.Count: > 0 })
-                throw new ContractException(
-                    $"{path}: it is {(type.IsInterface ? "an interface" : "abstract")}, so its concrete type is "
-                        + "unknown. Declare the derived types with [JsonDerivedType], or send a concrete class."
-                        + (
-                            type.IsInterface
-                                ? " For an actor reference, mark the interface with [ProcessContract]."
-                                : ""
-                        )
-                );
+                throw new ContractException($"{path}: {WhyUnknown(type)}");
             return;
         }
 
@@ -223,6 +220,18 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, ComputedPrope
                 $"{path}: none of its data would be serialized, because it has no public settable property. Add one, "
                     + "or register a converter for it with the serializer."
             );
+    }
+
+    private static string WhyUnknown(Type type)
+    {
+        if (type.IsDefined(typeof(IsClosedTypeAttribute), inherit: false))
+            return "its derived types are missing from the JSON metadata. Mark it with "
+                + "[JsonPolymorphic(InferClosedTypePolymorphism = true)].";
+        return type.IsInterface
+            ? "it is an interface, so its concrete type is unknown. Declare the derived types with [JsonDerivedType], "
+                + "or send a concrete class. For an actor reference, mark the interface with [ProcessContract]."
+            : "it is abstract, so its concrete type is unknown. Make it closed, declare the derived types with "
+                + "[JsonDerivedType], or send a concrete class.";
     }
 
     private bool IsWritable(Type owner, JsonPropertyInfo property)
@@ -344,14 +353,9 @@ internal static class UnsendableTypes
             return "it is local to this node. Send the value itself; pass a CancellationToken as its own parameter.";
         if (Is<Exception>())
             return "an exception cannot be sent as a value. Send a FaultInfo, or ExitReason.Error.";
-        if (
-            type == typeof(IntPtr)
-            || type == typeof(UIntPtr)
-            || type.IsPointer
-            || type.IsFunctionPointer
-            || type.IsByRef
-            || type.IsByRefLike
-        )
+        if (type == typeof(IntPtr) || type == typeof(UIntPtr))
+            return "it may be a memory address, and its size depends on the machine. Send a number as a long.";
+        if (type.IsPointer || type.IsFunctionPointer || type.IsByRef || type.IsByRefLike)
             return "it is a memory address. Send the value.";
         if (
             Is<WaitHandle>()

@@ -94,6 +94,9 @@ internal sealed class DeclaringSerializer(
 
     public ProcessDeclarations Declarations { get; } = declarations;
 
+    /// <summary>Whether half of a surrogate pair is an error. Otherwise it may arrive as U+FFFD.</summary>
+    public bool RefusesBrokenText { get; init; }
+
     public void Check(Type type)
     {
         if (!PayloadTypes.IsNative(type))
@@ -108,7 +111,13 @@ internal sealed class DeclaringSerializer(
         else if (verifies == false)
             json.Write(bytes, value);
         else
-            new RoundTrip(json, Declarations.Warn).WriteMessage(json, bytes, value, always: verifies == true);
+            new RoundTrip(json, Declarations.Warn).WriteMessage(
+                json,
+                bytes,
+                value,
+                verifies == true,
+                RefusesBrokenText
+            );
     }
 
     public T? Deserialize<T>(ReadOnlySpan<byte> bytes)

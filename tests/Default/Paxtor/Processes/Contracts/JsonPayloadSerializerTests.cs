@@ -28,7 +28,6 @@ public sealed partial class JsonPayloadSerializerTests
             { typeof(Lost), "Lost.Value: System.Int32: it would be written but not read back" },
             { typeof(LostList), "LostList.Items" },
             { typeof(Closed), "none of its data would be serialized" },
-            { typeof(IdOrName), "it is a union" },
             { typeof(int[,]), "multidimensional" },
             { typeof(IProcesses), "it belongs to this node" },
             { typeof(System.Collections.IEnumerable), "" },
@@ -106,8 +105,6 @@ public sealed partial class JsonPayloadSerializerTests
         new JsonPayloadSerializer(new JsonSerializerOptions(JsonSerializerDefaults.Web)).Serialize(bytes, new Point(1));
         Assert.Equal("""{"x":1}""", System.Text.Encoding.UTF8.GetString(bytes.WrittenSpan));
     }
-
-    internal union IdOrName(int, string);
 
     internal sealed class WithCallback
     {

@@ -46,6 +46,8 @@ internal static class JsonShapes
         ("class S : List<I> { void F() => Add(I.Full); }" + Item, "S[0].x "),
         ("class S : List<int> { public int Total { get; set; } void F(int i) => Total = i; }", "S.Total is"),
         ("record S(A X) { S F() => this with { X = new D() }; } record A; record D : A;", "S.X is a D"),
+        ("closed record S { static S F() => new A(I.Full); } record A(I X) : S;" + Item, "S.X.x "),
+        ("record S(U X) { S F() => new(I.Full); } union U(I, int);" + Item, "S.X.Value.x "),
         ("record S(A X) { S F() => new(new D()); } record A; record D : A;", "[JsonDerivedType] on A"),
         ($"record S(HashSet<string> X) {{ S F() => new(X: new([\"a\"], {NoCase})); }}", "S.X has the comparer"),
         (
@@ -125,6 +127,8 @@ internal static class JsonShapes
         ("record S(ILocks X);", "it belongs to this node"),
         ("record S(int[,] X);", "multidimensional"),
         ("abstract class S;", "it is abstract"),
+        ("closed record S; record A(Action X) : S;", "S, derived A.X: Action"),
+        ("union S(int, Action);", "S, case Action"),
         ("class S(int y) { public int X => y; }", "constructor parameter 'y'"),
         ("record S(Xunit.ITestOutputHelper X);", "it is an interface"),
         ("[StateFrom(typeof(B))] record S; [StateFrom(typeof(A))] record B; record A(object X);", "A.X: object"),
@@ -133,6 +137,13 @@ internal static class JsonShapes
     /// <summary>The value comes back, and nothing is reported.</summary>
     public static readonly string[] Restored =
     [
+        // Closed hierarchies, unions and numbers.
+        "closed record S { static S F(int i) => new B(i); } closed record A : S; record B(int X) : A;",
+        "[JsonPolymorphic(InferClosedTypePolymorphism = true)] closed record S { static S F() => new A(); }"
+            + " record A : S;",
+        "record S(O<int> X) { S F(int i) => new(new A<int>(i)); } closed record O<T>; record A<T>(T X) : O<T>;",
+        "record S(U X) { S F(int i) => new(new B(i)); } union U(A, B, string); record A(int X); record B(int X);",
+        "record S(System.Numerics.BigInteger X, System.Numerics.Complex Y) { S F(int i) => new(i, i); }",
         // Computed.
         "record S(int A) { public object X => A; public Func<int> Y => () => A; public S Next => new(A + 1); }",
         // Restored.
