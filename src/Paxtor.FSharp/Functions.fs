@@ -294,7 +294,11 @@ module internal Functions =
             let value = part ()
 
             // The program itself has its own values. Jobs with the same value share it.
-            if declaring.Assembly <> Assembly.GetEntryAssembly() then
+            let isProgram =
+                declaring.Assembly = Assembly.GetEntryAssembly()
+                && AssemblyLoadContext.GetLoadContext declaring.Assembly = AssemblyLoadContext.Default
+
+            if not isProgram then
                 lock topLevel (fun () ->
                     match topLevel.TryGetValue field with
                     | true, known when known.AsSpan().SequenceEqual(ReadOnlySpan value) -> ()

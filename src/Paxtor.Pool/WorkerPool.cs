@@ -89,10 +89,10 @@ public sealed partial class WorkerPool : JobPool, IAsyncDisposable
     /// frameworks such as ASP.NET Core come from the master, so their few parts for its own system do not work
     /// elsewhere, such as <c>System.Security.Cryptography.Pkcs</c> from Windows.</para>
     /// <para>Workers get the <c>configProperties</c> of your <c>runtimeconfig.json</c>, except startup hooks, paths,
-    /// app-local ICU, thread counts, and the GC's heap limits, counts and affinity. Repeat calls of
-    /// <c>AppContext.SetSwitch</c> in a module initializer. Unless you set them, <c>System.Runtime.TieredPGO</c> is
-    /// false, <c>System.Runtime.TieredCompilation.CallCountThreshold</c> is 5000, and
-    /// <c>System.Threading.ThreadPool.UnfairSemaphoreSpinLimit</c> is 0. Attached nodes keep their own
+    /// app-local ICU, thread counts, and the GC's heap limits, counts and affinity. They also get the time zone and the
+    /// <c>AppContext</c> switches that the program has at this call. Unless you set them,
+    /// <c>System.Runtime.TieredPGO</c> is false, <c>System.Runtime.TieredCompilation.CallCountThreshold</c> is 5000,
+    /// and <c>System.Threading.ThreadPool.UnfairSemaphoreSpinLimit</c> is 0. Attached nodes keep their own
     /// settings.</para>
     /// <para>Publishing with trimming or Native AOT fails with PAXTORPOOL1; a program that starts no pool can set the
     /// MSBuild property <c>PaxtorStartsPool</c> to false.</para>
@@ -145,6 +145,8 @@ public sealed partial class WorkerPool : JobPool, IAsyncDisposable
             );
             WorkerPool made = new(started, begun);
             await made.BeginAsync(output: options.Output, cancellationToken: cancellationToken).ConfigureAwait(false);
+            // A factory that fails here would fail each job.
+            _ = made.Jobs.Serializer;
             await started.OpenAsync(made, cancellationToken).ConfigureAwait(false);
             Masters[options.Name] = made;
             _ = ForgetAsync(made);

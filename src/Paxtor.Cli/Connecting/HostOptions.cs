@@ -79,6 +79,7 @@ internal sealed class HostOptions
     public void Apply(ParseResult parsed, PoolOptions options)
     {
         options.Hosts = Read(parsed).Hosts;
+        options.SharesSettings = false;
         RemoteShell remote = ShellOf(parsed);
         (options.RemoteShell, options.RemoteShellArguments) = (remote.Program, remote.Arguments);
         if (TypedText.Unpad(parsed.GetValue(master)) is not { } given)

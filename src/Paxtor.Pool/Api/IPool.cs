@@ -5,15 +5,16 @@ namespace Paxtor;
 /// <summary>Runs jobs on the members of a worker pool. Thread-safe.</summary>
 /// <remarks>
 /// <para>A job is a lambda with a single call of a public or internal method, synchronous or async. Its arguments are
-/// evaluated by the caller and, like the result, must be serializable. The target of an instance method is sent with
-/// the job, unless it is <c>JobContext.Service&lt;T&gt;()</c> or a variable of an interface type: both resolve to a
-/// service on the worker. Static fields are not sent, and <c>Main</c> does not run on workers.</para>
+/// evaluated and serialized when the job is submitted, and the job gets copies. The target of an instance method is
+/// sent likewise, as its actual class. Only <c>JobContext.Service&lt;T&gt;()</c> resolves a service on the worker. A
+/// conversion of the result runs in the caller. Static fields are not sent, and <c>Main</c> does not run on
+/// workers.</para>
 /// <para>A job runs on the member with the lowest expected load. If it has been queued there for a second while other
 /// workers are idle, it is placed again, once.</para>
 /// <para>A job gets a read-only copy of its caller's culture, including customized formats, and the caller's UI
 /// culture. A member that lacks the culture, for example without ICU, keeps only the formats of numbers, short dates
 /// and times; the caller logs one warning unless the culture is English. Other code on a worker has the cultures of the
-/// code that started the pool. The time zone is the host's.</para>
+/// code that started the pool. Workers also have the master's time zone.</para>
 /// <para>Output of a job's child processes and of native code is forwarded like its console output, unless jobs with
 /// different outputs are running on that worker. In that case it goes to <c>~/.paxtor.worker.out.HOST</c> on the
 /// worker's host, like all output outside jobs. Further workers on a host append <c>.2</c> and so on to that
@@ -73,8 +74,7 @@ public partial interface IPool
     // A job is one method call, written as a lambda: () => Frames.Render(42). The method and the values of its
     // arguments are sent, not the lambda. A CancellationToken argument becomes the job's own token. It is cancelled
     // with the caller's token, or when the job's exit is requested. An instance method is called on a service of the
-    // worker (JobContext.Service{T}, or a variable whose type is an interface), or on a copy of an object that can be
-    // sent.
+    // worker (JobContext.Service{T}), or on a copy of an object that can be sent.
 
     /// <summary>Starts a job on the least loaded member, without waiting for it to complete.</summary>
     /// <remarks>
@@ -236,8 +236,12 @@ public partial interface IPool
     /// <para>Each result is sent before the next job gets its slot. A crash costs an attempt only for as many of the
     /// map's jobs as fit into the worker's slots. Nothing is sent ahead if lost jobs are not rerun, to attached nodes,
     /// or once a job has completed that waited for nested jobs.</para>
-    /// <para>An argument that does not depend on the input is serialized once, when the map starts. A large one is sent
-    /// once per worker, which caches such values in up to an eighth of its memory and evicts the least recently used.
+    /// <para>The target and the arguments are evaluated for each input, from left to right, when the input is read. An
+    /// object that all jobs get is serialized once, unless the inputs' iterator or a call in the lambda may change it.
+    /// Then it is serialized for each job. Above 4 KiB, that is done only if it differs for the second job; if it
+    /// differs only later, the map throws after its last input.</para>
+    /// <para>A large object that all jobs get is sent once per worker, which caches such values in up to an eighth of
+    /// its memory and evicts the least recently used.
     /// The worker's jobs share one copy of it if the parameter's type is read-only. Otherwise each job deserializes its
     /// own, and the caller logs one warning if 10 consecutive jobs get the same value of 1 MB or more.</para>
     /// <para>Read-only types are strings, <c>ReadOnlyMemory&lt;T&gt;</c>, immutable collections and interfaces such as

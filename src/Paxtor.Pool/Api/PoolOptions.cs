@@ -69,8 +69,28 @@ public sealed class PoolOptions
     /// environment, or to the master's for workers on this machine, which do not inherit <c>DOTNET_STARTUP_HOOKS</c> or
     /// variables that start with <c>PAXTOR</c>. Names consist of ASCII letters, digits and <c>_</c>. An absolute
     /// <c>XDG_CACHE_HOME</c> also moves the pool's cache on remote hosts, and is visible in command lines there.
+    /// With <c>TZ</c>, workers use that time zone instead of the master's.
     /// </remarks>
     public IReadOnlyDictionary<string, string> Environment { get; set; } = new Dictionary<string, string>();
+
+    /// <summary>
+    /// Creates the serializer for the arguments, results and exceptions of jobs. The default is null, which uses a
+    /// <see cref="JsonPayloadSerializer"/> with its default settings.
+    /// </summary>
+    /// <remarks>
+    /// Each member calls it in its own process, so it must be a static method, or a lambda that captures no variables.
+    /// An attached node that accepts no code must have it in its own build. The F# module <c>Pool</c> does not use it.
+    /// </remarks>
+    /// <example>
+    /// <code>
+    /// PoolOptions options = new()
+    /// {
+    ///     SerializerFactory = static () =&gt; new JsonPayloadSerializer(
+    ///         new JsonSerializerOptions { IncludeFields = true, MaxDepth = 500 }),
+    /// };
+    /// </code>
+    /// </example>
+    public Func<IPayloadSerializer>? SerializerFactory { get; set; }
 
     /// <summary>
     /// The program that runs a command on another host. Its arguments are <see cref="RemoteShellArguments"/>, the host,
@@ -89,8 +109,9 @@ public sealed class PoolOptions
     /// (<c>-o ServerAliveInterval=15</c>). On Windows, Ctrl+C also ends an ssh without <c>BatchMode=yes</c>.
     /// </summary>
     /// <remarks>
-    /// If the program is <c>ssh</c>, <c>-o ControlMaster=no</c> follows them, so that no connection of the pool depends
-    /// on another. An option that is set here takes precedence.
+    /// If the program is <c>ssh</c>, options follow them that turn off what <c>~/.ssh/config</c> may set for
+    /// interactive use, such as <c>RemoteCommand</c> and <c>ControlMaster</c>. An option that is set here takes
+    /// precedence.
     /// </remarks>
     public IReadOnlyList<string> RemoteShellArguments { get; set; } = Pool.Hosts.RemoteShell.DefaultSshArguments;
 
@@ -235,6 +256,9 @@ public sealed class PoolOptions
     /// </code>
     /// </example>
     public IProgress<PoolCopyProgress>? Progress { get; set; }
+
+    /// <summary>Whether workers adopt the program's settings. Shell commands keep their host's, as with ssh.</summary>
+    internal bool SharesSettings { get; set; } = true;
 
     /// <summary>Called for each worker whose first start fails or is abandoned, before the pool has stopped.</summary>
     internal Action<PoolStartFailure>? StartFailed { get; set; }

@@ -35,6 +35,18 @@ internal sealed class CodeContext : AssemblyLoadContext
     /// <summary>Whether the application has an assembly of this name.</summary>
     public bool Has(string name) => assemblies.ContainsKey(name);
 
+    /// <summary>
+    /// Makes the application the program of this process, for all its threads: code of .NET finds the application's
+    /// assemblies by name, and <see cref="Assembly.GetEntryAssembly"/> returns the master's.
+    /// </summary>
+    /// <param name="entry">The simple name of the entry assembly. Empty if there is none.</param>
+    public void BecomeProgram(string entry)
+    {
+        Default.Resolving += (_, name) => Has(name.Name ?? "") ? LoadFromAssemblyName(name) : null;
+        if (Has(entry))
+            Assembly.SetEntryAssembly(LoadFromAssemblyName(new AssemblyName(entry)));
+    }
+
     protected override Assembly? Load(AssemblyName assemblyName)
     {
         string name = assemblyName.Name ?? "";

@@ -8,10 +8,11 @@ namespace Paxtor.Pool.Code;
 internal static class CodeSources
 {
     /// <param name="node">The member.</param>
-    public static CodeSource For(PoolNode node)
+    /// <param name="ownsProcess">Whether the process is a worker, and has no program of its own.</param>
+    public static CodeSource For(PoolNode node, bool ownsProcess = false)
     {
         LocalCode localCode = new(node.Name);
-        return node.Role.RunsAnyJob() ? new ShippedCode(node, CodeCache.Of(node), localCode) : localCode;
+        return node.Role.RunsAnyJob() ? new ShippedCode(node, CodeCache.Of(node), localCode, ownsProcess) : localCode;
     }
 }
 

@@ -11,7 +11,9 @@ namespace Paxtor.Pool.Code;
 /// <param name="node">The member's node.</param>
 /// <param name="cache">Keeps the files.</param>
 /// <param name="localCode">The code of the member's own program. It is preferred if it is the same build.</param>
-internal sealed class ShippedCode(PoolNode node, CodeCache cache, LocalCode localCode) : CodeSource
+/// <param name="ownsProcess">Whether the application becomes the program of this process.</param>
+internal sealed class ShippedCode(PoolNode node, CodeCache cache, LocalCode localCode, bool ownsProcess = false)
+    : CodeSource
 {
     private static readonly TimeSpan Again = TimeSpan.FromMilliseconds(200);
     private readonly Lock gate = new();
@@ -96,7 +98,10 @@ internal sealed class ShippedCode(PoolNode node, CodeCache cache, LocalCode loca
                     .ConfigureAwait(false);
                 entry = fetched.Manifest.Entry;
                 files = new PlatformFiles(fetched.Manifest, ApplicationFiles.PlatformOfThisProcess);
-                return context = new CodeContext($"code of {node.Master}", fetched.Files);
+                CodeContext made = new($"code of {node.Master}", fetched.Files);
+                if (ownsProcess)
+                    made.BecomeProgram(entry);
+                return context = made;
             }
             catch (Exception e)
                 when (node.Limits.MasterFailover

@@ -392,6 +392,9 @@ public class JobPool : IPool
     private Task<object?> Run(LambdaExpression job, JobOptions? options, CancellationToken cancellationToken) =>
         Jobs.RunAsync(JobCapture.Capture(job, Jobs.Serializer), options, cancellationToken);
 
-    private async Task<T> Run<T>(LambdaExpression job, JobOptions? options, CancellationToken cancellationToken) =>
-        (T)(await Run(job, options, cancellationToken).ConfigureAwait(false))!;
+    private async Task<T> Run<T>(LambdaExpression job, JobOptions? options, CancellationToken cancellationToken)
+    {
+        CapturedJob captured = JobCapture.Capture(job, Jobs.Serializer, typeof(T));
+        return (T)(await Jobs.RunAsync(captured, options, cancellationToken).ConfigureAwait(false))!;
+    }
 }

@@ -69,6 +69,9 @@ internal sealed record WorkerSettings(string Name, JoinCredentials Credentials, 
             json.WriteNumber("startTimeout", Credentials.Limits.StartTimeout.Ticks);
             json.WriteNumber("jobExitTimeout", Credentials.Limits.JobExitTimeout.Ticks);
             json.WriteBoolean("masterFailover", Credentials.Limits.MasterFailover);
+            if (Credentials.Limits.Serializer is { } serializer)
+                json.WriteBase64String("serializer", serializer);
+            Credentials.Limits.Program?.Write(json, "program");
             json.WriteBoolean("guess", MayGuessMaster);
             json.WriteBoolean("standby", IsStandby);
             json.WriteNumber("masterProcess", MasterProcess);
@@ -115,6 +118,12 @@ internal sealed record WorkerSettings(string Name, JoinCredentials Credentials, 
                         StartTimeout = new TimeSpan(json.GetProperty("startTimeout").GetInt64()),
                         JobExitTimeout = new TimeSpan(json.GetProperty("jobExitTimeout").GetInt64()),
                         MasterFailover = json.GetProperty("masterFailover").GetBoolean(),
+                        Serializer = json.TryGetProperty("serializer", out JsonElement serializer)
+                            ? serializer.GetBytesFromBase64()
+                            : null,
+                        Program = json.TryGetProperty("program", out JsonElement program)
+                            ? ProgramSettings.Read(program)
+                            : null,
                     },
                 },
                 json.TryGetProperty("host", out JsonElement host) ? ReadHost(host) : null

@@ -30,6 +30,11 @@ internal sealed class NodeAttacher(
             );
         if (!Pid.IsNodeName(node))
             throw new PoolException($"'{node}' is not a valid node name: expected name@host.");
+        // For protocol 2: such a node would read the values of jobs with the default serializer.
+        if (options.SerializerFactory is not null && options.Node.Members.Any(m => m.Name == node && m.Protocol == 2))
+            throw new PoolException(
+                $"{node} cannot be attached: its release of Paxtor lacks PoolOptions.SerializerFactory. Upgrade it."
+            );
         // If two callers attach one node at once, the second one gets this error.
         long? incarnation = admissions.Expect(node);
         if (incarnation is null)

@@ -101,7 +101,10 @@ internal sealed partial class PoolMaster
                 options.Name,
                 here,
                 IsForThisMachine(options, here),
-                PoolLimits.Of(options, hosts),
+                PoolLimits.Of(options, hosts) with
+                {
+                    Serializer = PoolSerializer.ReferenceTo(options.SerializerFactory),
+                },
                 Declare,
                 loggers,
                 cancellationToken

@@ -1,4 +1,5 @@
 using Paxtor.Pool.Master;
+using Paxtor.Pool.Workers;
 
 namespace Paxtor.Pool.Members;
 
@@ -54,6 +55,12 @@ internal sealed record PoolLimits
     /// <summary>See <see cref="PoolOptions.MasterFailover"/>.</summary>
     public bool MasterFailover { get; init; }
 
+    /// <summary>The method of <see cref="PoolOptions.SerializerFactory"/>, as a reference. Null for none.</summary>
+    public byte[]? Serializer { get; init; }
+
+    /// <summary>What workers adopt from the program that has started the pool. Null for nothing.</summary>
+    public ProgramSettings? Program { get; init; }
+
     /// <summary>
     /// The time to live of the master's session, if there are standbys. It is so short that workers find the next
     /// master within <see cref="MasterGrace"/>.
@@ -81,5 +88,6 @@ internal sealed record PoolLimits
             StartTimeout = options.StartTimeout,
             JobExitTimeout = options.JobExitTimeout,
             MasterFailover = options.MasterFailover,
+            Program = options.SharesSettings ? ProgramSettings.OfThisProcess(options.Environment) : null,
         };
 }

@@ -49,5 +49,8 @@ internal readonly record struct ValueReference(Guid Hash, int Length, bool IsRec
 /// <summary>A written call, or the part of a call that many jobs share.</summary>
 /// <param name="Bytes">The call, as in <see cref="Jobs.JobRequest.Call"/>.</param>
 /// <param name="Values">The arguments to which it refers. Null for none.</param>
-/// <param name="OwnBytes">The length of the call and its values, without the part that it shares.</param>
-internal sealed record EncodedCall(byte[] Bytes, LargeValue[]? Values, long OwnBytes);
+/// <param name="OwnBytes">The length of the call and its values, without the large values that it shares.</param>
+internal sealed record EncodedCall(byte[] Bytes, LargeValue[]? Values, long OwnBytes)
+{
+    public static EncodedCall Empty { get; } = new([], null, 0);
+}

@@ -11,7 +11,7 @@ namespace Paxtor.Pool.Values;
 /// </summary>
 internal static class ReadOnlyTypes
 {
-    private static readonly ConcurrentDictionary<Type, bool> Known = new();
+    private static readonly ConcurrentDictionary<(Type Type, bool TakesViews), bool> Known = new();
 
     private static readonly Type[] Views =
     [
@@ -24,15 +24,24 @@ internal static class ReadOnlyTypes
 
     public static bool Contains(ParameterInfo parameter) => IsMarked(parameter) || Contains(parameter.ParameterType);
 
-    public static bool Contains(Type type) => Known.GetOrAdd(type, static t => Find(t, []));
+    public static bool Contains(Type type) => Find(type, takesViews: true);
 
-    private static bool Find(Type type, HashSet<Type> above)
+    /// <summary>Whether the caller cannot change it either, as it can the list behind a read-only view.</summary>
+    public static bool NeverChanges(Type type) => Find(type, takesViews: false);
+
+    private static bool Find(Type type, bool takesViews) =>
+        Known.GetOrAdd((type, takesViews), static key => Find(key.Type, key.TakesViews, []));
+
+    private static bool Find(Type type, bool takesViews, HashSet<Type> above)
     {
         // A type that contains itself depends on its other members only.
         if (type.IsPrimitive || type.IsEnum || type == typeof(string) || IsMarked(type) || !above.Add(type))
             return true;
-        if (type.IsGenericType && (Array.IndexOf(Views, type.GetGenericTypeDefinition()) >= 0 || IsImmutable(type)))
-            return type.GetGenericArguments().All(a => Find(a, above));
+        bool isView = type.IsGenericType && Array.IndexOf(Views, type.GetGenericTypeDefinition()) >= 0;
+        if (isView && !takesViews)
+            return false;
+        if (isView || type.IsGenericType && IsImmutable(type))
+            return type.GetGenericArguments().All(a => Find(a, takesViews, above));
         // An object of a derived type may have members that change.
         if (
             type.IsArray
@@ -50,7 +59,7 @@ internal static class ReadOnlyTypes
             )
             {
                 // A job gets a copy of a struct.
-                if (!(field.IsInitOnly || type.IsValueType) || !Find(field.FieldType, above))
+                if (!(field.IsInitOnly || type.IsValueType) || !Find(field.FieldType, takesViews, above))
                     return false;
             }
         }

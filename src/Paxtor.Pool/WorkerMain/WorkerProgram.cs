@@ -43,6 +43,9 @@ internal static class WorkerProgram
                 Console.Out.NewLine = Console.Error.NewLine = settings.NewLine;
             settings.Culture?.Check(settings.Name);
             settings.Culture?.MakeDefault();
+            // A standby runs no jobs, and needs its own directory to start workers.
+            if (!settings.IsStandby)
+                settings.Credentials.Limits.Program?.Adopt();
             if (settings.IsStandby)
                 end = MasterWatchdog.EndThisProcess;
             WorkerProcessTree.BecomeRoot(settings.IsStandby);
@@ -112,7 +115,7 @@ internal static class WorkerProgram
         await using (node.ConfigureAwait(false))
         {
             JobPool pool = new(node, resources: settings.Resources);
-            await pool.BeginAsync().ConfigureAwait(false);
+            await pool.BeginAsync(CodeSources.For(node, ownsProcess: true)).ConfigureAwait(false);
             using Standby? standby = settings.IsStandby ? new Standby(node, pool, settings.Credentials) : null;
             try
             {

@@ -7,6 +7,12 @@ if (args is ["surroundings"])
     return;
 }
 
+if (args is ["identity", var zone])
+{
+    await Identity.ShowAsync(zone);
+    return;
+}
+
 if (await Tour.TryRunAsync(args))
     return;
 

@@ -3,29 +3,18 @@ using Paxtor.Pool.Values;
 
 namespace Paxtor.Pool.Jobs;
 
-/// <summary>A captured method call.</summary>
+/// <summary>A captured method call. Each attempt of the job sends the same bytes.</summary>
 /// <param name="Method">The method.</param>
-/// <param name="Receiver">The object on which it is called, if that is sent. Otherwise null.</param>
-/// <param name="Arguments">One value for each parameter. Null where the worker provides the value.</param>
-/// <param name="Services">The positions of the arguments that are services of the worker. Null for none.</param>
+/// <param name="Call">The method and its values, as they are sent.</param>
 /// <param name="Token">The caller's token. The job gets its own token in its place.</param>
-internal sealed record CapturedJob(
-    JobMethod Method,
-    object? Receiver,
-    object?[] Arguments,
-    int[]? Services,
-    CancellationToken Token
-)
+internal sealed record CapturedJob(JobMethod Method, EncodedCall Call, CancellationToken Token)
 {
-    /// <summary>Stands for an argument that another part of the call contains.</summary>
-    public static readonly object Elsewhere = new();
-
     /// <summary>The cultures of the code that starts the job.</summary>
     public JobCulture Culture { get; init; } = JobCulture.Current;
 
-    /// <summary>The part of the call that it has in common with other jobs. Null for none.</summary>
-    public EncodedCall? Shared { get; init; }
+    /// <summary>Converts the method's result as the lambda does, such as to a double. Null if it does not.</summary>
+    public Func<object?, object?>? Conversion { get; init; }
 
-    /// <summary>The length of the other parts, once they are written.</summary>
-    public long SentBytes { get; set; }
+    /// <summary>Why the values for one input of a map could not be written. It fails this job alone.</summary>
+    public Exception? Failure { get; init; }
 }

@@ -1,8 +1,12 @@
 using System.Collections.Concurrent;
 using System.Reflection;
+using System.Runtime.Loader;
+using System.Text.Unicode;
 using Paxtor.Foundation.Wire;
+using Paxtor.Pool.Code;
 using Paxtor.Pool.Values;
 using Paxtor.Processes;
+using Paxtor.Serialization;
 
 namespace Paxtor.Pool.Jobs;
 
@@ -12,7 +16,8 @@ namespace Paxtor.Pool.Jobs;
 /// </summary>
 internal sealed class JobMethod
 {
-    private static readonly ConcurrentDictionary<(MethodInfo, Type?, ReceiverKind), JobMethod> Known = new();
+    private const string SerializerHint = "A pool takes its serializer from PoolOptions.SerializerFactory.";
+    private static readonly ConcurrentDictionary<Key, JobMethod> Known = new();
     private readonly MethodInvoker invoker;
     private readonly ArgumentCodec?[] arguments;
     private readonly ArgumentCodec? receiverCodec;
@@ -20,11 +25,14 @@ internal sealed class JobMethod
     private volatile Passed? passed;
     private bool[]? readOnly;
 
-    private JobMethod(MethodInfo method, Type? receiverType, ReceiverKind receiver)
+    private JobMethod(MethodInfo method, Type? receiverType, ReceiverKind receiver, Type[] serviceTypes)
     {
+        ServiceTypes = serviceTypes;
         Method = method;
         ReceiverType = receiverType;
         Receiver = receiver;
+        ShippedContext =
+            AssemblyLoadContext.GetLoadContext((receiverType ?? method.DeclaringType!).Assembly) as CodeContext;
         Parameters = method.GetParameters();
         Name = NameOf(method, Parameters);
         Result = ResultShape.Of(method.ReturnType);
@@ -38,13 +46,14 @@ internal sealed class JobMethod
         receiverCodec = receiver == ReceiverKind.Value ? ArgumentCodec.For(receiverType!) : null;
         resultCodec = Result.Type is { } type ? ArgumentCodec.For(type) : null;
         ProtoWriter writer = new(256);
-        MethodReferenceCodec.WriteMethod(writer, method, receiverType, receiver);
+        MethodReferenceCodec.WriteMethod(writer, this);
         Descriptor = writer.Written.ToArray();
         // The sender may choose only the values of the arguments. It may choose no types, and no object on which the
         // method is called.
         IsMarked =
             method.IsDefined(typeof(PoolJobAttribute), inherit: false)
             && !method.IsGenericMethod
+            && serviceTypes is []
             && !method.DeclaringType!.IsGenericType
             && (
                 method.IsStatic
@@ -62,6 +71,14 @@ internal sealed class JobMethod
     /// <summary>The type of the receiver, as it is sent or requested from the services.</summary>
     public Type? ReceiverType { get; }
 
+    /// <summary>
+    /// The types to resolve for the arguments that are services, in order. Empty if each is that of its parameter.
+    /// </summary>
+    public Type[] ServiceTypes { get; }
+
+    /// <summary>The load context of the method if its code has come from the master. Otherwise null.</summary>
+    public CodeContext? ShippedContext { get; }
+
     public ResultShape Result { get; }
 
     /// <summary>The name for people: <c>Frames.Render(Int32)</c>.</summary>
@@ -78,19 +95,30 @@ internal sealed class JobMethod
     /// <param name="method">The method, without open type parameters.</param>
     /// <param name="receiverType">The type on which it is called. Null for a static method.</param>
     /// <param name="receiver">How the worker gets the receiver.</param>
-    public static JobMethod Of(MethodInfo method, Type? receiverType, ReceiverKind receiver) =>
-        Known.GetOrAdd((method, receiverType, receiver), static key => new JobMethod(key.Item1, key.Item2, key.Item3));
+    /// <param name="serviceTypes">See <see cref="ServiceTypes"/>.</param>
+    public static JobMethod Of(
+        MethodInfo method,
+        Type? receiverType,
+        ReceiverKind receiver,
+        params Type[] serviceTypes
+    ) =>
+        Known.GetOrAdd(new Key(method, receiverType, receiver, serviceTypes), static key => new JobMethod(
+            key.Method,
+            key.ReceiverType,
+            key.Receiver,
+            key.ServiceTypes
+        ));
 
     /// <summary>Checks that the serializer can write all types that are sent. Repeated checks are cheap.</summary>
     /// <param name="serializer">The serializer.</param>
-    /// <param name="services">The positions of arguments that are not sent. Null for none.</param>
+    /// <param name="services">The positions of arguments that are not sent.</param>
     /// <exception cref="JobCaptureException">A type cannot be sent.</exception>
-    public void Check(IPayloadSerializer serializer, int[]? services)
+    public void Check(IPayloadSerializer serializer, int[] services)
     {
         if (
             passed is { } before
             && ReferenceEquals(before.Serializer, serializer)
-            && (services ?? []).AsSpan().SequenceEqual(before.Services ?? [])
+            && services.AsSpan().SequenceEqual(before.Services)
         )
             return;
         if (Receiver == ReceiverKind.Value)
@@ -99,16 +127,14 @@ internal sealed class JobMethod
                 serializer,
                 ReceiverType!,
                 $"{Name} is called on an object of {WireTypeNames.Of(ReceiverType!)}, which would have to be sent to the worker, but ",
-                $" Make the method static, or let the worker's services provide the object: JobContext.Service<{ReceiverType!.Name}>()."
+                " Make the method static, or let the worker's services provide the object: "
+                    + $"JobContext.Service<{Method.DeclaringType!.Name}>()."
             );
         }
 
         foreach (ParameterInfo parameter in Parameters)
         {
-            if (
-                parameter.ParameterType != typeof(CancellationToken)
-                && (services is null || Array.IndexOf(services, parameter.Position) < 0)
-            )
+            if (parameter.ParameterType != typeof(CancellationToken) && Array.IndexOf(services, parameter.Position) < 0)
                 Check(
                     serializer,
                     parameter.ParameterType,
@@ -122,50 +148,37 @@ internal sealed class JobMethod
         passed = new Passed(serializer, services);
     }
 
-    /// <summary>Writes a call.</summary>
-    /// <param name="job">The call.</param>
+    /// <summary>Writes a value of a call.</summary>
+    /// <param name="writer">Receives it as a field.</param>
+    /// <param name="position">0 for the receiver, and from 1 for the arguments.</param>
+    /// <param name="value">The value.</param>
     /// <param name="serializer">The serializer.</param>
-    /// <param name="isShared">Whether the result is the <see cref="CapturedJob.Shared"/> part of many calls.</param>
-    /// <exception cref="JobCaptureException">A value cannot be written.</exception>
-    public EncodedCall Encode(CapturedJob job, IPayloadSerializer serializer, bool isShared = false)
+    /// <exception cref="JobCaptureException">It cannot be written.</exception>
+    public void WriteValue(ProtoWriter writer, int position, object? value, IPayloadSerializer serializer)
     {
-        CallWriter call = new(isShared);
-        if (job.Shared is { } shared)
+        ArgumentCodec codec = position == 0 ? receiverCodec! : arguments[position - 1]!;
+        try
         {
-            call.Writer.Raw(shared.Bytes);
+            RefuseBrokenText(value);
+            PayloadWriter payload = new(writer, serializer);
+            codec.Write(ref payload, Math.Max(position, 1), value);
         }
-        else
+        catch (OutOfMemoryException)
         {
-            call.Writer.BytesAlways(JobCallProto.MethodField, Descriptor);
-            foreach (int position in job.Services ?? [])
-                call.Writer.UInt64Always(JobCallProto.ServicesField, (ulong)position);
-            if (receiverCodec is not null)
-            {
-                int before = call.Writer.Length;
-                int receiver = call.Writer.BeginMessage(JobCallProto.ReceiverField);
-                Write(call.Writer, 1, receiverCodec, job.Receiver, serializer, "the object it is called on");
-                if (!call.TakeOut(before, receiver, isReceiver: true))
-                    call.Writer.EndMessage(receiver);
-            }
+            throw ValueMemory.Exhausted($"The job {Name} was not sent: {NameOfValue(position)}");
         }
-
-        int mark = call.Writer.BeginMessage(JobCallProto.ArgumentsField);
-        for (int i = 0; i < arguments.Length; i++)
+        catch (Exception e)
         {
-            if (
-                arguments[i] is not { } codec
-                || ReferenceEquals(job.Arguments[i], CapturedJob.Elsewhere)
-                || (job.Services is not null && Array.IndexOf(job.Services, i) >= 0)
-            )
-                continue;
-            int start = call.Writer.Length;
-            Write(call.Writer, i + 1, codec, job.Arguments[i], serializer, $"the argument for '{Parameters[i].Name}'");
-            call.TakeOut(start, start);
+            throw new JobCaptureException(
+                $"The job {Name} was not sent: {NameOfValue(position)} could not be serialized: {e.Message}",
+                e
+            );
         }
-
-        call.Writer.EndMessage(mark);
-        return call.End(job.Shared);
     }
+
+    /// <summary>Names the value at a position, for messages.</summary>
+    public string NameOfValue(int position) =>
+        position == 0 ? "the object it is called on" : $"the argument for '{Parameters[position - 1].Name}'";
 
     /// <summary>Reads the receiver of a call, if it was sent.</summary>
     /// <exception cref="WireFormatException">The bytes are malformed.</exception>
@@ -210,6 +223,12 @@ internal sealed class JobMethod
         values[i] = value.Read(codec, serializer, readOnly[i]);
     }
 
+    /// <summary>Returns the type to resolve for an argument.</summary>
+    /// <param name="service">Its index among the call's services.</param>
+    /// <param name="parameter">Its index among all arguments.</param>
+    public Type ServiceTypeOf(int service, int parameter) =>
+        service < ServiceTypes.Length ? ServiceTypes[service] : Parameters[parameter].ParameterType;
+
     /// <summary>Makes the call. Exceptions are not wrapped.</summary>
     public object? Invoke(object? receiver, object?[] values) => invoker.Invoke(receiver, values.AsSpan());
 
@@ -221,6 +240,7 @@ internal sealed class JobMethod
             return default;
         ProtoWriter writer = new(128);
         PayloadWriter payload = new(writer, serializer);
+        RefuseBrokenText(value);
         resultCodec.Write(ref payload, 1, value);
         // A large result keeps the buffer, so that it is not copied.
         if (writer.Length > LargeValue.InlineBytesMax)
@@ -248,7 +268,9 @@ internal sealed class JobMethod
     /// <summary>Returns the error for an unmarked method when only members are left that run marked methods.</summary>
     public JobCodeException NotMarked() =>
         new(
-            $"{Name} runs on workers only. To let the master and attached nodes run it for other members, mark it with [PoolJob]. It must be static or called on a service, and not generic."
+            $"{Name} runs on workers only. To let the master and attached nodes run it for other members, mark it with "
+                + "[PoolJob]. It must be static or called on a service, and not generic. A service among its arguments "
+                + "must be requested by the type of its parameter."
         );
 
     public override string ToString() => Name;
@@ -262,38 +284,32 @@ internal sealed class JobMethod
         catch (Exception e)
             when (e is ContractException or NotSupportedException or InvalidOperationException or ArgumentException)
         {
-            throw new JobCaptureException($"{before}{e.Message}{after}", e);
+            throw new JobCaptureException($"{before}{e.Message}{after} {SerializerHint}", e);
         }
     }
 
     // The last successful check. Few methods are called with a service at one place and a value at another.
-    private sealed record Passed(IPayloadSerializer Serializer, int[]? Services);
+    private sealed record Passed(IPayloadSerializer Serializer, int[] Services);
 
-    private void Write(
-        ProtoWriter writer,
-        int field,
-        ArgumentCodec codec,
-        object? value,
-        IPayloadSerializer serializer,
-        string what
+    private readonly record struct Key(
+        MethodInfo Method,
+        Type? ReceiverType,
+        ReceiverKind Receiver,
+        Type[] ServiceTypes
     )
     {
-        try
-        {
-            PayloadWriter payload = new(writer, serializer);
-            codec.Write(ref payload, field, value);
-        }
-        catch (OutOfMemoryException)
-        {
-            throw ValueMemory.Exhausted($"The job {Name} was not sent: {what}");
-        }
-        catch (Exception e)
-        {
-            throw new JobCaptureException(
-                $"The job {Name} was not sent: {what} could not be serialized: {e.Message}",
-                e
-            );
-        }
+        public bool Equals(Key other) =>
+            (Method, ReceiverType, Receiver) == (other.Method, other.ReceiverType, other.Receiver)
+            && ServiceTypes.AsSpan().SequenceEqual(other.ServiceTypes);
+
+        public override int GetHashCode() => HashCode.Combine(Method, ReceiverType);
+    }
+
+    /// <summary>A string does not pass the serializer, which checks those inside other values.</summary>
+    private static void RefuseBrokenText(object? value)
+    {
+        if (value is string text && !Utf16.IsValid(text))
+            throw new ContractException($"It {ValueComparer.BrokenText}.");
     }
 
     private static string NameOf(MethodInfo method, ParameterInfo[] parameters)

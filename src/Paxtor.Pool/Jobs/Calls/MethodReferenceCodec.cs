@@ -23,14 +23,15 @@ internal static class MethodReferenceCodec
         "Paxtor.Worker",
     ];
 
-    public static void WriteMethod(ProtoWriter writer, MethodInfo method, Type? receiverType, ReceiverKind receiver)
+    public static void WriteMethod(ProtoWriter writer, JobMethod job)
     {
+        MethodInfo method = job.Method;
         WriteType(writer, MethodReferenceProto.DeclaringField, method.DeclaringType!);
         new MethodReferenceProto(name: method.Name, signature: SignatureOf(method)).Write(writer);
-        foreach (Type argument in method.GetGenericArguments())
-            WriteType(writer, MethodReferenceProto.GenericField, argument);
-        new MethodReferenceProto(receiver: receiver).Write(writer);
-        if (receiverType is not null)
+        foreach (Type argument in method.GetGenericArguments().Concat(job.ServiceTypes))
+            WriteType(writer, MethodReferenceProto.TypesField, argument);
+        new MethodReferenceProto(receiver: job.Receiver).Write(writer);
+        if (job.ReceiverType is { } receiverType)
             WriteType(writer, MethodReferenceProto.ReceiverTypeField, receiverType);
     }
 
@@ -44,7 +45,7 @@ internal static class MethodReferenceCodec
         MethodReferenceProto read = MethodReferenceProto.Read(descriptor);
         (string name, string signature, ReceiverKind receiver) = (read.Name, read.Signature, read.Receiver);
         Type? declaring = read.HasDeclaring ? ReadType(read.Declaring, code, 0) : null;
-        Type[] generic = read.Generic.Select(type => ReadType(type, code, 0));
+        Type[] types = read.Types.Select(type => ReadType(type, code, 0));
         Type? receiverType = read.HasReceiverType ? ReadType(read.ReceiverType, code, 0) : null;
         if (declaring is null || !Enum.IsDefined(receiver) || (receiver != ReceiverKind.None && receiverType is null))
             throw new WireFormatException("the method of a job is malformed");
@@ -59,8 +60,11 @@ internal static class MethodReferenceCodec
             throw new JobCodeException(
                 $"{declaring} has {(found.Length == 0 ? "no" : "more than one")} method '{signature}' on this member: its version of {declaring.Assembly.GetName().Name} is different."
             );
-        MethodInfo method = generic.Length == 0 ? found[0] : found[0].MakeGenericMethod(generic);
-        return JobMethod.Of(method, receiverType, receiver);
+        int generic = found[0].GetGenericArguments().Length;
+        if (types.Length < generic)
+            throw new WireFormatException("the method of a job lacks a type argument");
+        MethodInfo method = generic == 0 ? found[0] : found[0].MakeGenericMethod(types[..generic]);
+        return JobMethod.Of(method, receiverType, receiver, types[generic..]);
     }
 
     /// <summary>

@@ -16,12 +16,18 @@ internal sealed record ResultShape(Type? Type, Func<object?, ValueTask<object?>>
             return new(null, AwaitAsync, Task.CompletedTask);
         if (returned == typeof(ValueTask))
             return new(null, AwaitAsync, default(ValueTask));
-        Type? open = returned.IsGenericType ? returned.GetGenericTypeDefinition() : null;
-        if (open != typeof(Task<>) && open != typeof(ValueTask<>))
+        Type result = ValueTypeOf(returned);
+        if (result == returned)
             return new(returned == typeof(void) ? null : returned, ValueTask.FromResult);
-        Type result = returned.GetGenericArguments()[0];
         MethodInfo take = typeof(ResultShape).GetMethod(nameof(ResultOfAsync))!.MakeGenericMethod(result);
         return new(result, take.CreateDelegate<Func<object?, ValueTask<object?>>>());
+    }
+
+    /// <summary>Returns the <c>T</c> of a task with a result, and any other type as it is.</summary>
+    public static Type ValueTypeOf(Type returned)
+    {
+        Type? open = returned.IsGenericType ? returned.GetGenericTypeDefinition() : null;
+        return open == typeof(Task<>) || open == typeof(ValueTask<>) ? returned.GetGenericArguments()[0] : returned;
     }
 
     public static async ValueTask<object?> ResultOfAsync<T>(object? returned) =>

@@ -1,108 +1,111 @@
 using System.Linq.Expressions;
 using Paxtor.Pool.Globalization;
+using Paxtor.Pool.Values;
 
 namespace Paxtor.Pool.Jobs;
 
 /// <summary>
-/// A method call with one value that comes later: <c>input => Frames.Render(input, size)</c>. Parts that do not depend
-/// on this value are evaluated and written once.
+/// Makes the jobs of a map from its lambda, <c>input => Frames.Render(input, size)</c>. It evaluates all values for
+/// each input, from left to right, as <c>Select</c> would. Not thread-safe.
 /// </summary>
-/// <typeparam name="TIn">The type of that value.</typeparam>
+/// <typeparam name="TIn">The type of the inputs.</typeparam>
 internal sealed class JobTemplate<TIn>
 {
     private readonly IPayloadSerializer serializer;
     private readonly JobCulture culture = JobCulture.Current;
-    private readonly MethodCallExpression call;
-    private readonly CapturedJob? fixedPart;
-    private readonly Func<TIn, object?>? receiver;
-    private readonly Func<TIn, object?>?[] later;
+    private readonly JobLambda job;
+    private readonly Func<TIn, object?>?[] readers;
 
+    /// <summary>Those of the sent values whose expression does not have the input.</summary>
+    private readonly RepeatedValue?[] repeated;
+
+    /// <param name="lambda">The lambda.</param>
+    /// <param name="result">The type of the results.</param>
+    /// <param name="inputs">The inputs. Only a collection is read here.</param>
+    /// <param name="serializer">Writes the values.</param>
     /// <exception cref="JobCaptureException">
     /// The lambda is not a call of a method that can run on another node.
     /// </exception>
-    public JobTemplate(LambdaExpression lambda, IPayloadSerializer serializer)
+    public JobTemplate(LambdaExpression lambda, Type result, IEnumerable<TIn> inputs, IPayloadSerializer serializer)
     {
         this.serializer = serializer;
-        ArgumentNullException.ThrowIfNull(lambda);
+        job = new JobLambda(lambda, result, serializer);
         ParameterExpression input = lambda.Parameters[0];
-        call = JobCapture.CallOf(lambda);
-        later = new Func<TIn, object?>?[call.Arguments.Count];
-        Expression[] known = [.. call.Arguments];
-        for (int i = 0; i < known.Length; i++)
+        readers = Array.ConvertAll(job.Values, e => e is null ? null : ExpressionValues.Reader<TIn>(e, input));
+        ExpressionEffects?[] effects = Array.ConvertAll(job.Values, e =>
+            e is null ? null : new ExpressionEffects(e, input)
+        );
+        // An iterator may refill a buffer that the lambda passes to each job.
+        bool isCollection = MapInputs<TIn>.IsCollection(inputs);
+        bool mayChange = !isCollection || effects.Any(static e => e is { MayChangeObjects: true });
+        repeated = new RepeatedValue?[effects.Length];
+        for (int position = 0; position < repeated.Length; position++)
         {
-            if (!Uses.Find(known[i], input))
-                continue;
-            later[i] = Compile(known[i], input);
-            known[i] = Expression.Default(known[i].Type);
+            if (job.IsSent(position) && !effects[position]!.UsesInput)
+                repeated[position] = new RepeatedValue(position, mayChange, serializer);
         }
 
-        if (call.Object is { } target && Uses.Find(target, input))
-            receiver = Compile(target, input);
-        else
-            fixedPart = Share(JobCapture.Capture(Expression.Lambda(call.Update(call.Object!, known)), serializer));
+        if (isCollection && job.Values[0] == input)
+            CheckReceivers(inputs);
     }
 
-    /// <summary>The method. Null if it depends on the value.</summary>
-    public JobMethod? Method => fixedPart?.Method;
+    /// <summary>The method. Null if it depends on the receiver.</summary>
+    public JobMethod? Method => job.Method;
 
-    /// <summary>Returns the job for one value.</summary>
-    /// <exception cref="JobCaptureException">The value cannot be sent.</exception>
+    /// <summary>Returns the job for the next input.</summary>
+    /// <exception cref="JobCaptureException">The receiver, or a value that all jobs get, cannot be sent.</exception>
     public CapturedJob With(TIn input)
     {
-        CapturedJob job = fixedPart ?? OfReceiver(input);
-        object?[] arguments = [.. job.Arguments];
-        for (int i = 0; i < arguments.Length; i++)
+        object?[] values = new object?[readers.Length];
+        for (int position = 0; position < values.Length; position++)
+            values[position] = readers[position]?.Invoke(input);
+        JobMethod method = job.MethodFor(values[0]);
+        CallWriter call = new(method, serializer);
+        call.WriteMethod(job.Services);
+        Exception? failure = null;
+        for (int position = 0; position < values.Length && failure is null; position++)
         {
-            if (later[i] is { } evaluate)
-                arguments[i] = evaluate(input);
+            if (repeated[position]?.Encode(method, values[position]) is { } shared)
+                call.Append(shared);
+            else if (job.IsSent(position))
+                failure = TryWrite(call, position, values[position]);
         }
 
-        return job with
+        return new CapturedJob(method, failure is null ? call.End() : EncodedCall.Empty, job.TokenIn(values))
         {
-            Arguments = arguments,
+            Conversion = job.Conversion,
             Culture = culture,
+            Failure = failure,
         };
     }
 
-    private CapturedJob Share(CapturedJob job)
+    /// <summary>Call it after the last input.</summary>
+    /// <exception cref="JobCaptureException">Jobs have got an outdated value.</exception>
+    public void End()
     {
-        object?[] shared = [.. job.Arguments.Select((a, i) => later[i] is null ? a : CapturedJob.Elsewhere)];
-        return job with
-        {
-            Shared = job.Method.Encode(job with { Arguments = shared }, serializer, isShared: true),
-            Arguments = [.. job.Arguments.Select(static _ => CapturedJob.Elsewhere)],
-        };
+        foreach (RepeatedValue? value in repeated)
+            value?.CheckUnchanged();
     }
 
-    private CapturedJob OfReceiver(TIn input)
+    /// <summary>Refuses the map before its first job, and not only at the first object that cannot be sent.</summary>
+    private void CheckReceivers(IEnumerable<TIn> inputs)
     {
-        Expression[] known = [.. call.Arguments.Select((a, i) => later[i] is null ? a : Expression.Default(a.Type))];
-        return JobCapture.Capture(
-            Expression.Lambda(call.Update(Expression.Constant(receiver!(input), call.Object!.Type), known)),
-            serializer
-        );
+        if (typeof(TIn).IsSealed)
+            return;
+        foreach (object? receiver in inputs.Cast<object?>().DistinctBy(static i => i?.GetType()))
+            job.MethodFor(receiver);
     }
 
-    private static Func<TIn, object?> Compile(Expression expression, ParameterExpression input) =>
-        expression == input
-            ? static value => value
-            : Expression.Lambda<Func<TIn, object?>>(Expression.Convert(expression, typeof(object)), input).Compile();
-
-    private sealed class Uses(ParameterExpression input) : ExpressionVisitor
+    private static Exception? TryWrite(CallWriter call, int position, object? value)
     {
-        private bool found;
-
-        public static bool Find(Expression expression, ParameterExpression input)
+        try
         {
-            Uses visitor = new(input);
-            visitor.Visit(expression);
-            return visitor.found;
+            call.Write(position, value);
+            return null;
         }
-
-        protected override Expression VisitParameter(ParameterExpression node)
+        catch (Exception e) when (e is JobCaptureException or LimitReachedException)
         {
-            found |= node == input;
-            return node;
+            return e;
         }
     }
 }

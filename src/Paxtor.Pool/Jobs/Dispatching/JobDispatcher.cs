@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Linq.Expressions;
 using System.Runtime.CompilerServices;
+using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.Logging;
 using Paxtor.Pool.Code;
 using Paxtor.Pool.Files;
@@ -89,7 +90,7 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
 
     public JobOutputs Outputs => outputs;
 
-    public IPayloadSerializer Serializer => localMember.Node.ProcessRuntime.Serializer;
+    public IPayloadSerializer Serializer => Runner.PayloadSerializer;
 
     /// <summary>The name of this member's node.</summary>
     public string Node => localMember.Node.Name;
@@ -263,18 +264,8 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
         switch (outcome.Kind)
         {
             case JobOutcomeKind.Returned:
-                try
-                {
-                    return job.Method.DecodeResult(outcome.Result.Span, Serializer);
-                }
-                catch (Exception e) when (e is not LimitReachedException)
-                {
-                    throw new PoolException(
-                        $"The job {job.Method} ran, but its result could not be deserialized: {e.Message}",
-                        e
-                    );
-                }
-
+                object? result = Decode(job.Method, outcome);
+                return job.Conversion is { } convert ? convert(result) : result;
             case JobOutcomeKind.ExitRequested when job.Token.IsCancellationRequested:
                 throw new OperationCanceledException(
                     $"The job {job.Method} was cancelled. {outcome.Remark ?? "It has stopped."}",
@@ -295,6 +286,18 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
                     job.Method.Name,
                     ExceptionCodec.Read(outcome.Exception, fault, job.Method.Method.Module.Assembly, Serializer)
                 );
+        }
+    }
+
+    private object? Decode(JobMethod method, JobOutcome outcome)
+    {
+        try
+        {
+            return method.DecodeResult(outcome.Result.Span, Serializer);
+        }
+        catch (Exception e) when (e is not LimitReachedException)
+        {
+            throw new PoolException($"The job {method} ran, but its result could not be deserialized: {e.Message}", e);
         }
     }
 
@@ -444,7 +447,7 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
         asked.Check();
         if (asked.MaxConcurrency is { } most)
             ArgumentOutOfRangeException.ThrowIfLessThan(most, 1, nameof(options));
-        JobTemplate<TIn> template = new(job, Serializer);
+        JobTemplate<TIn> template = new(job, typeof(TOut), inputs, Serializer);
         using OutputTarget output = OutputFor(asked);
         MapSlots slots = new(balancer, TimeProvider.System, asked.MaxConcurrency, asked.Node, asked.Processors)
         {
@@ -533,8 +536,9 @@ internal sealed partial class JobDispatcher : IAsyncDisposable
         bool isBatched = false
     )
     {
-        EncodedCall call = job.Method.Encode(job, Serializer);
-        job.SentBytes = call.OwnBytes;
+        if (job.Failure is not null)
+            ExceptionDispatchInfo.Throw(job.Failure);
+        EncodedCall call = job.Call;
         copied.Count(job.Method, call.Values);
         return new()
         {

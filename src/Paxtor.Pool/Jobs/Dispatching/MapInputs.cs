@@ -25,7 +25,7 @@ internal sealed partial class MapInputs<TIn>(
     /// database query, must be disposed of before the caller goes on.
     /// </summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(200);
-    private readonly bool isCollection = source is ICollection<TIn> or IReadOnlyCollection<TIn>;
+    private readonly bool isCollection = IsCollection(source);
     private readonly Lock gate = new();
     private readonly SemaphoreSlim requests = new(0);
     private readonly TaskCompletionSource disposed = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -34,6 +34,9 @@ internal sealed partial class MapInputs<TIn>(
     private bool isReading;
     private bool isClosed;
     private bool isAbandoned;
+
+    /// <summary>Whether the inputs exist already, so that reading them neither waits nor has effects.</summary>
+    public static bool IsCollection(IEnumerable<TIn> inputs) => inputs is ICollection<TIn> or IReadOnlyCollection<TIn>;
 
     /// <summary>Reads the next input. Call it only after the previous request was answered.</summary>
     public void Request()

@@ -83,7 +83,7 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
     private sealed record Item(int Index, TIn Input, CapturedJob Job, JobTries Tries, long ReadBytes)
     {
         /// <summary>The memory of the input. The job may get only a part of it.</summary>
-        public long InputBytes => Math.Max(ReadBytes, Job.SentBytes);
+        public long InputBytes => Math.Max(ReadBytes, Job.Call.OwnBytes);
 
         /// <summary>The error of the last start.</summary>
         public Exception? Error { get; set; }
@@ -147,8 +147,7 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
     private static TaskCompletionSource New() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>
-    /// Begins jobs and requests inputs while there are free slots. Only one thread at a time. So an input is serialized
-    /// before the next one is read, and a source may reuse its buffer.
+    /// Begins jobs and requests inputs while there are free slots. Only one thread at a time.
     /// </summary>
     private void Pump()
     {
@@ -269,6 +268,7 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
         }
     }
 
+    /// <summary>Serializes an input before the next one is read, so a source may reuse its buffer.</summary>
     private void Accept(TIn input, long bytes)
     {
         Item item = new(next++, input, template.With(input), new JobTries(jobs, options), bytes);
@@ -276,8 +276,11 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
             (unplaced, reading) = (item, false);
     }
 
+    /// <summary>If this throws, it is called again with that error.</summary>
     private void EndInputs(Exception? error)
     {
+        if (error is null)
+            template.End();
         lock (gate)
         {
             (exhausted, reading) = (true, false);
@@ -295,7 +298,6 @@ internal sealed class MapRun<TIn, TOut> : IAsyncDisposable
         {
             ending.Token.ThrowIfCancellationRequested();
             ValueTask<JobOutcome> running = jobs.RunOnAsync(placement, item.Job, item.Tries, output, ending.Token);
-            // The input is serialized by now, so its size is known.
             Interlocked.Add(ref runningBytes, bytes = item.InputBytes);
             JobOutcome outcome = await running.ConfigureAwait(false);
             item.Ran = outcome.Ran;

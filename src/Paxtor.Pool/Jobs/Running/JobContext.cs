@@ -99,7 +99,8 @@ public sealed class JobContext
         (
             Current
             ?? throw new InvalidOperationException(
-                $"{nameof(JobContext)}.{nameof(Service)} can only be used inside a job or its lambda."
+                $"{nameof(JobContext)}.{nameof(Service)} can only be used inside a job, or in its lambda as the call's "
+                    + "target or a whole argument. Pass the service to the job's method, and use it there."
             )
         ).Services.GetRequiredService<T>();
 

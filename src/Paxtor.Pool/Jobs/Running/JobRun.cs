@@ -1,3 +1,4 @@
+using System.Runtime.Loader;
 using Microsoft.Extensions.DependencyInjection;
 using Paxtor.Foundation.Wire;
 using Paxtor.Pool.Output;
@@ -82,6 +83,9 @@ internal sealed class JobRun(
         request.Ending!.Begin(process, method.Name);
         request.Culture?.Enter();
         JobContext.Current = new JobContext(runner, request.Ticket!, process, output, ServicesOfJob);
+        // Libraries find types by name, as for [TypeConverter]. Their own load context lacks the master's code.
+        using AssemblyLoadContext.ContextualReflectionScope names = method.ShippedContext?.EnterContextualReflection()
+            ?? default;
         try
         {
             (object? receiver, object?[] arguments, List<ValueReference>? large) = Read();
@@ -167,8 +171,8 @@ internal sealed class JobRun(
         {
             if (method.Parameters[i].ParameterType == typeof(CancellationToken))
                 arguments[i] = process.Stopping;
-            else if (services.Contains((ulong)i))
-                arguments[i] = ServicesOfJob().GetRequiredService(method.Parameters[i].ParameterType);
+            else if (services.IndexOf((ulong)i) is >= 0 and var service)
+                arguments[i] = ServicesOfJob().GetRequiredService(method.ServiceTypeOf(service, i));
         }
 
         return (receiver, arguments, large);

@@ -23,6 +23,7 @@ internal sealed partial class JobRunner : IAsyncDisposable
     private readonly CodeSource code;
     private readonly JobOutputs outputs;
     private readonly WorkerServices services;
+    private readonly Lazy<IPayloadSerializer> serializer;
     private readonly ILogger log;
     private readonly JobEndings endings;
     private readonly BatchPace pace;
@@ -54,6 +55,7 @@ internal sealed partial class JobRunner : IAsyncDisposable
         Pool = pool;
         this.log = log;
         services = new WorkerServices(code);
+        serializer = new(() => PoolSerializer.Create(localMember, code), LazyThreadSafetyMode.PublicationOnly);
         Values = new ReceivedValues(
             (origin, hash) => ResultsOf(origin).Target.ReadValueAsync(hash, CancellationToken.None),
             ReceivedValues.DefaultBytesMax
@@ -400,7 +402,9 @@ internal sealed partial class JobRunner : IAsyncDisposable
 
     internal IServiceProvider ServicesOfMember => services.Provider;
 
-    internal IPayloadSerializer PayloadSerializer => Runtime.Serializer;
+    /// <summary>Writes and reads the values of jobs. On a worker, it exists only once the code has arrived.</summary>
+    /// <exception cref="JobCodeException">It cannot be created.</exception>
+    internal IPayloadSerializer PayloadSerializer => serializer.Value;
 
     /// <summary>Returns what a job needs that this member never has, as a sentence. Null if it can run here.</summary>
     internal string? Lacks(JobRequest request) =>
@@ -429,7 +433,8 @@ internal sealed partial class JobRunner : IAsyncDisposable
 
     /// <summary>Finds the method of a job.</summary>
     /// <exception cref="JobCodeException">
-    /// The code is missing, the job's culture is invalid, or this member does not run it for the sender.
+    /// The code or the serializer is missing, the job's culture is invalid, or this member does not run it for the
+    /// sender.
     /// </exception>
     private JobMethod MethodOf(JobRequest request)
     {
@@ -447,6 +452,7 @@ internal sealed partial class JobRunner : IAsyncDisposable
             LogPinned(log, localMember.Node.Name);
         JobMethod method = methods.Find(request.Call.Span, code);
         request.Culture?.Check(localMember.Node.Name);
+        _ = PayloadSerializer;
         return request.IsOwn || method.IsMarked || localMember.Role.RunsAnyJob() ? method : throw method.NotMarked();
     }
 

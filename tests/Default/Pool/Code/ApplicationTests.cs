@@ -107,6 +107,26 @@ public sealed class ApplicationTests(ITestOutputHelper output)
         Assert.Contains("start-up code", await File.ReadAllLinesAsync(folder[".paxtor.worker.out.localhost"]));
     }
 
+    [Fact]
+    [Trait("Run", "Full")]
+    public async Task Jobs_HaveTheTypesTheSettingsAndTheTimeZoneOfTheProgram()
+    {
+        using TempFolder folder = new();
+        CopyApplication(folder["app"]);
+        await File.WriteAllTextAsync(folder["app/appsettings.json"], """{ "Size": "large" }""");
+        await using ChildProcess process = ChildProcess.Start(
+            "dotnet",
+            [folder["app/PoolApp.dll"], "identity", "America/New_York"],
+            start =>
+            {
+                start.WorkingDirectory = Directory.CreateDirectory(folder["work"]).FullName;
+                start.Environment["TZ"] = "Asia/Kolkata";
+            }
+        );
+        const string Seen = "5 SizeConverter True PoolApp 05:30 True True work\n";
+        Assert.Equal((0, Seen + Seen, ""), await process.EndAsync());
+    }
+
     private static void CopyApplication(string directory)
     {
         Copy(Tree.OutputOf("tests/Workers/PoolApp"), directory);

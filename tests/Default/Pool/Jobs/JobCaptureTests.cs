@@ -18,14 +18,16 @@ public sealed class JobCaptureTests
         Order order = new("a", ["x"]);
         CapturedJob job = Capture(() => Work.Add(local * 2, field + Property));
         local = 100;
-        Assert.Equal([6, 12], job.Arguments);
-        Assert.Equal([4, 1], Capture(() => Work.Add(Math.Max(4, 2), order.Lines.Count)).Arguments);
-        job = Capture(() =>
-            Work.Describe(new Order(order.Name, new List<string> { "l" }), new[] { 1, 2 }, null, DayOfWeek.Friday)
+        Assert.Equal([6, 12], ArgumentsOf(job));
+        Assert.Equal([4, 1], ArgumentsOf(Capture(() => Work.Add(Math.Max(4, 2), order.Lines.Count))));
+        object?[] arguments = ArgumentsOf(
+            Capture(() =>
+                Work.Describe(new Order(order.Name, new List<string> { "l" }), new[] { 1, 2 }, null, DayOfWeek.Friday)
+            )
         );
-        Assert.Equal(("a", "l"), (((Order)job.Arguments[0]!).Name, ((Order)job.Arguments[0]!).Lines[0]));
-        Assert.Equal([1, 2], (int[])job.Arguments[1]!);
-        Assert.Equal((null, DayOfWeek.Friday), (job.Arguments[2], job.Arguments[3]));
+        Assert.Equal(("a", "l"), (((Order)arguments[0]!).Name, ((Order)arguments[0]!).Lines[0]));
+        Assert.Equal([1, 2], (int[])arguments[1]!);
+        Assert.Equal((null, DayOfWeek.Friday), (arguments[2], arguments[3]));
     }
 
     [Fact]
@@ -33,25 +35,32 @@ public sealed class JobCaptureTests
     {
         using CancellationTokenSource source = new();
         CapturedJob job = Capture(() => Work.WaitAsync("x", source.Token));
-        Assert.Equal((null, source.Token), (job.Arguments[1], job.Token));
+        Assert.Equal((null, source.Token), (ArgumentsOf(job)[1], job.Token));
         Assert.Equal(default, Capture(() => Work.WaitAsync("x", default)).Token);
     }
 
     [Fact]
     public void Receivers_AreServicesOrValues()
     {
-        IGreeter greeter = new Greeter(null!);
-        Assert.Equal((ReceiverKind.Service, typeof(IGreeter)), Kind(Capture(() => greeter.Greet("x"))));
+        ITariff tariff = new Rate(2);
+        Assert.Equal((ReceiverKind.Value, typeof(Rate)), Kind(Capture(() => tariff.Of(1))));
         Assert.Equal(
             (ReceiverKind.Service, typeof(Multiplier)),
             Kind(Capture(() => JobContext.Service<Multiplier>().Times(2)))
         );
         Multiplier multiplier = new(3);
-        CapturedJob job = Capture(() => multiplier.Times(2));
-        Assert.Equal((ReceiverKind.Value, typeof(Multiplier)), Kind(job));
-        Assert.Same(multiplier, job.Receiver);
-        Assert.Equal([0], Capture(() => Work.Use(JobContext.Service<IGreeter>(), "x")).Services!);
+        Assert.Equal((ReceiverKind.Value, typeof(Multiplier)), Kind(Capture(() => multiplier.Times(2))));
     }
+
+    [Fact]
+    public void MarkedMethod_WithAServiceOfTheSendersChoice_IsNotMarked()
+    {
+        Assert.True(Capture(() => MarkedPrice(JobContext.Service<ITariff>())).Method.IsMarked);
+        Assert.False(Capture(() => MarkedPrice(JobContext.Service<Doubled>())).Method.IsMarked);
+    }
+
+    [PoolJob]
+    internal static int MarkedPrice(ITariff tariff) => tariff.Of(1);
 
     [Fact]
     public void WhatCannotBeAJob_IsRefusedWithTheRuleAndTheRemedy()
@@ -88,6 +97,14 @@ public sealed class JobCaptureTests
             Assert.Throws<JobCaptureException>(() => Capture(() => Work.Echo(order!.Name))).Message,
             StringComparison.Ordinal
         );
+    }
+
+    internal static object?[] ArgumentsOf(CapturedJob job)
+    {
+        object?[] values = new object?[job.Method.Parameters.Length];
+        foreach (ReadOnlySpan<byte> part in JobCallProto.Read(job.Call.Bytes).Arguments)
+            job.Method.ReadArguments(part, Serializer, values);
+        return values;
     }
 
     private static (ReceiverKind, Type?) Kind(CapturedJob job) => (job.Method.Receiver, job.Method.ReceiverType);

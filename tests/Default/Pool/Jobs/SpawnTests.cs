@@ -78,7 +78,7 @@ public sealed class SpawnTests
         {
             Origin = service.Node,
             OutputNode = service.Node,
-            Call = job.Method.Encode(job, service.Serializer).Bytes,
+            Call = job.Call.Bytes,
             IsOwn = true,
         };
         ProcessCell process = network.MasterNode.Node.ProcessRuntime.Make(

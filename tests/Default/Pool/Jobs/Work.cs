@@ -153,5 +153,9 @@ public sealed class Handle(Stream stream)
 public static class Startup
 {
     public static void ConfigureWorker(IServiceCollection services) =>
-        services.AddScoped<Scoped>().AddTransient<IGreeter, Greeter>();
+        services
+            .AddScoped<Scoped>()
+            .AddTransient<IGreeter, Greeter>()
+            .AddSingleton<ITariff, Registered>()
+            .AddSingleton<Doubled>();
 }

@@ -56,11 +56,16 @@ internal sealed class Attacker : IAsyncDisposable
         ReceiverKind kind,
         object? receiver,
         params object?[] arguments
-    ) =>
-        JobMethod
-            .Of(method, receiverType, kind)
-            .Encode(new CapturedJob(null!, receiver, arguments, null, default), node.Node.ProcessRuntime.Serializer)
-            .Bytes;
+    )
+    {
+        CallWriter call = new(JobMethod.Of(method, receiverType, kind), node.Node.ProcessRuntime.Serializer);
+        call.WriteMethod([]);
+        if (kind == ReceiverKind.Value)
+            call.Write(0, receiver);
+        for (int i = 0; i < arguments.Length; i++)
+            call.Write(i + 1, arguments[i]);
+        return call.End().Bytes;
+    }
 
     /// <summary>Asks a member to run a call, in the name of some member.</summary>
     /// <returns>Why it refuses; null when the job has run to its end.</returns>

@@ -73,11 +73,11 @@ public sealed class LargeValueTests
 
         void Send<T>(Expression<Func<T>> call, bool changes)
         {
-            CapturedJob job = JobCapture.Capture(call, serializer);
             for (int i = 0; i < 2 * CopiedArguments.ManyJobs; i++)
             {
                 bytes[0] = changes ? (byte)i : (byte)0;
-                copied.Count(job.Method, job.Method.Encode(job, serializer).Values);
+                CapturedJob job = JobCapture.Capture(call, serializer);
+                copied.Count(job.Method, job.Call.Values);
             }
         }
     }
@@ -144,7 +144,7 @@ public sealed class LargeValueTests
                 {
                     Origin = asker.Node,
                     OutputNode = asker.Node,
-                    Call = job.Method.Encode(job, asker.Serializer).Bytes,
+                    Call = job.Call.Bytes,
                 }
             );
         Assert.Null(started.Refusal);

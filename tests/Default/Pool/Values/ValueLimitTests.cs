@@ -25,14 +25,14 @@ public sealed class ValueLimitTests
             Assert.Throws<JobCaptureException>(() => JobCapture.Capture(lambda, Serializer)).Message,
             StringComparison.Ordinal
         );
-        Assert.Throws<JobCaptureException>(() => new JobTemplate<int>(lambda, Serializer));
+        Assert.Throws<JobCaptureException>(() => new JobTemplate<int>(lambda, typeof(int), [], Serializer));
     }
 
     [Fact]
     public void Lambda_NestedUpToTheLimit_IsEvaluated()
     {
         LambdaExpression lambda = Expression.Lambda(Abs(Expression.Constant(-7), ExpressionDepth.Max - 1));
-        Assert.Equal([7], JobCapture.Capture(lambda, Serializer).Arguments);
+        Assert.Equal([7], Jobs.JobCaptureTests.ArgumentsOf(JobCapture.Capture(lambda, Serializer)));
     }
 
     [Fact]
