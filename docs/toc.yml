@@ -101,6 +101,8 @@
       href: guides/topics.md
     - name: Serialization
       href: guides/serialization.md
+    - name: Closed hierarchies and unions
+      href: guides/serialization-cases.md
     - name: Links, monitors and supervisors
       href: guides/supervision.md
 - name: Worker pool
@@ -109,6 +111,10 @@
       href: guides/pool.md
     - name: Write pool jobs
       href: guides/pool-jobs.md
+    - name: Arguments and results
+      href: guides/pool-values.md
+    - name: What a job sees
+      href: guides/pool-process.md
     - name: Pool failures and retries
       href: guides/pool-failures.md
     - name: Attach application nodes
