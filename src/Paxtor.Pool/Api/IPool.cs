@@ -238,12 +238,12 @@ public partial interface IPool
     /// or once a job has completed that waited for nested jobs.</para>
     /// <para>The target and the arguments are evaluated for each input, from left to right, when the input is read. An
     /// object that all jobs get is serialized once, unless the inputs' iterator or a call in the lambda may change it.
-    /// Then it is serialized for each job. Above 4 KiB, that is done only if it differs for the second job; if it
-    /// differs only later, the map throws after its last input.</para>
+    /// Then it is checked for each job. An object above 4 KiB that is no array of numbers is checked only for the
+    /// second job and after the last input; if it differs only then, the map throws.</para>
     /// <para>A large object that all jobs get is sent once per worker, which caches such values in up to an eighth of
-    /// its memory and evicts the least recently used.
-    /// The worker's jobs share one copy of it if the parameter's type is read-only. Otherwise each job deserializes its
-    /// own, and the caller logs one warning if 10 consecutive jobs get the same value of 1 MB or more.</para>
+    /// its memory and evicts the least recently used. The worker's jobs share one copy of it if the parameter's type is
+    /// read-only. Otherwise each job deserializes its own, and the caller logs one warning if 10 consecutive jobs get
+    /// the same value of 1 MB or more.</para>
     /// <para>Read-only types are strings, <c>ReadOnlyMemory&lt;T&gt;</c>, immutable collections and interfaces such as
     /// <c>IReadOnlyList&lt;T&gt;</c> whose elements are read-only, and classes with only read-only fields of such
     /// types. For any other type that jobs only read, mark the type or the parameter with

@@ -43,8 +43,9 @@ internal sealed record RemoteShell(string Program, IReadOnlyList<string> Argumen
     /// <param name="forwards">Options of ssh.</param>
     public string[] ArgumentsFor(string host, string script, params string[] forwards)
     {
-        // Wrappers may not take -o.
-        IEnumerable<string> plain = IsOpenSsh(Name) ? PlainSession.SelectMany(static o => (string[])["-o", o]) : [];
+        // The user's ClearAllForwardings would also remove these. Wrappers may not take -o.
+        string[] options = forwards is [] ? PlainSession : ["ClearAllForwardings=no", .. PlainSession];
+        IEnumerable<string> plain = IsOpenSsh(Name) ? options.SelectMany(static o => (string[])["-o", o]) : [];
         return [.. Arguments, .. forwards, .. plain, host, ForLoginShell(script)];
     }
 

@@ -47,6 +47,9 @@ internal static class Doubt
 
         if (collection.IsKeyed)
             info.OnSerializing += value => CheckComparer(value, type);
+        else if (type.IsInterface)
+            info.OnSerializing += static value =>
+                IsRaised |= CollectionType.OrderOf(value) is { IsDefault: false, IsSorted: false };
         if (!type.IsInterface)
             WatchDerived(info);
     }

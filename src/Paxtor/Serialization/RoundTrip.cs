@@ -10,7 +10,11 @@ namespace Paxtor.Serialization;
 /// </remarks>
 /// <param name="serializer">The serializer.</param>
 /// <param name="warn">Gets each change that loses no data.</param>
-internal readonly struct RoundTrip(IPayloadSerializer serializer, Action<string>? warn)
+/// <param name="isExact">
+/// Whether to refuse two changes that a message may otherwise have: U+FFFD for half of a surrogate pair, and a list for
+/// a set whose comparer is not the default.
+/// </param>
+internal readonly struct RoundTrip(IPayloadSerializer serializer, Action<string>? warn, bool isExact = false)
 {
     private static readonly WeakCache<IPayloadSerializer, ValueComparer> OfOtherSerializers = new();
 
@@ -22,12 +26,11 @@ internal readonly struct RoundTrip(IPayloadSerializer serializer, Action<string>
     /// <param name="writer">Receives the bytes.</param>
     /// <param name="value">The value.</param>
     /// <param name="always">Whether to verify also a value without <see cref="Doubt"/>.</param>
-    /// <param name="checksText">Whether to verify also a value that <see cref="HasReplacement"/>.</param>
     /// <exception cref="ContractException">The value would arrive changed.</exception>
-    public void WriteMessage<T>(IJsonSerializer json, ProtoWriter writer, T value, bool always, bool checksText = false)
+    public void WriteMessage<T>(IJsonSerializer json, ProtoWriter writer, T value, bool always)
     {
         int start = writer.Length;
-        if (json.Write(writer, value) || always || checksText && HasReplacement(writer.Written[start..]))
+        if (json.Write(writer, value) || always || isExact && HasReplacement(writer.Written[start..]))
             VerifyMessage(json, value, writer.Written[start..]);
     }
 
@@ -63,7 +66,7 @@ internal readonly struct RoundTrip(IPayloadSerializer serializer, Action<string>
         ValueComparer comparer = (serializer as IJsonSerializer)?.Comparer
             ?? OfOtherSerializers.GetOrAdd(serializer, static _ => new(static _ => false, isJson: false));
         // The query in an argument may have effects, or run only once. That in a state runs at each use anyway.
-        return comparer.Compare(value, copy, typeof(T), runsQueries: isState, warn);
+        return comparer.Compare(value, copy, typeof(T), runsQueries: isState, warn, isExact);
     }
 
     private static string? Describe<T>(Difference? found) =>

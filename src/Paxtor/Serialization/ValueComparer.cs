@@ -42,9 +42,17 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
     /// <param name="declared">The declared type.</param>
     /// <param name="runsQueries">Whether to enumerate a lazy sequence once more.</param>
     /// <param name="warn">If they are equal, gets each way in which the copy will behave differently.</param>
-    public Difference? Compare(object? value, object? copy, Type declared, bool runsQueries, Action<string>? warn)
+    /// <param name="isExact">Whether a list differs from a set that has a comparer of its own.</param>
+    public Difference? Compare(
+        object? value,
+        object? copy,
+        Type declared,
+        bool runsQueries,
+        Action<string>? warn,
+        bool isExact
+    )
     {
-        Walk walk = new(this, runsQueries);
+        Walk walk = new(this, runsQueries, isExact);
         Difference? found = walk.Compare(value, copy, declared);
         if (found is null && warn is not null && walk.Parts.Count > 0)
             CopiedPart.Report(walk.Parts, declared, warn);
@@ -128,7 +136,7 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
                 );
     }
 
-    private sealed class Walk(ValueComparer comparer, bool runsQueries)
+    private sealed class Walk(ValueComparer comparer, bool runsQueries, bool isExact)
     {
         /// <summary>Most values are less deep, and need no table to find cycles.</summary>
         private const int CycleDepth = 6;
@@ -291,6 +299,11 @@ internal sealed class ValueComparer(Func<Type, bool> hasConverter, bool isJson =
             // Ordinal differs from the default only in the order, which is checked below.
             if (isLost && !order!.Value.IsOrdinal && CollectionType.Of(declared).IsKeyed)
                 return LostComparer(order.Value);
+            if (isLost && isExact && order is { IsSorted: false })
+                return new Difference(
+                    $"has the comparer {Difference.NameOf(order.Value.Comparer.GetType())}, but is deserialized as a "
+                        + "list, whose Contains does not use it. Send a list, and apply the comparer where it is read"
+                );
             if (items.Count != copies.Count)
                 return new Difference($"has {items.Count} items, but is deserialized with {copies.Count}", items.Count);
 

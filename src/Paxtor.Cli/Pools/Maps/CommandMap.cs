@@ -242,9 +242,14 @@ internal sealed class CommandMap : IDisposable
 
         if (ended > 0 && !isHalted)
             WarnOfUnmatched();
-        if (hasReachedGoal)
-            return ExitCodes.Ok;
         int skipped = options.Completed?.TakenFailures ?? 0;
+        // The earlier run may have reached the goal.
+        if (
+            hasReachedGoal
+            || options.Halt is { IsGoal: true } goal
+                && goal.IsMet(ended + source.Skipped, failed + skipped, source.Count + source.Skipped)
+        )
+            return ExitCodes.Ok;
         if (skipped > 0)
             Output.Warn(
                 $"{skipped} of the skipped commands failed in an earlier run. Use --resume-failed to run them again."

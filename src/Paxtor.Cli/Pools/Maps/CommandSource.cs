@@ -13,7 +13,10 @@ internal sealed class CommandSource(MapPlan options)
     private int skipped;
 
     /// <summary>The number of commands to run. Null until all inputs were read.</summary>
-    public int? Count => options.Inputs.Count - Volatile.Read(ref skipped);
+    public int? Count => options.Inputs.Count - Skipped;
+
+    /// <summary>The number of commands so far that the job log has.</summary>
+    public int Skipped => Volatile.Read(ref skipped);
 
     /// <summary>Returns the commands, each with the reason why it must not run, if there is one.</summary>
     /// <param name="enough">Ends them early.</param>

@@ -36,7 +36,7 @@ internal static class PoolSerializer
             : member.Node.ProcessRuntime.Declarations.PlainSerializer;
         return new DeclaringSerializer(plain, verifies: null, member.Node.ProcessRuntime.Declarations)
         {
-            RefusesBrokenText = true,
+            IsExact = true,
         };
     }
 

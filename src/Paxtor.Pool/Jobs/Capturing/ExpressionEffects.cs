@@ -19,7 +19,7 @@ internal sealed class ExpressionEffects : ExpressionVisitor
 
     public bool UsesInput { get; private set; }
 
-    /// <summary>Whether it runs code that may change the content of an object that a job gets.</summary>
+    /// <summary>Whether it runs code that may change a variable, or an object that a job gets.</summary>
     public bool MayChangeObjects { get; private set; }
 
     public override Expression? Visit(Expression? node)
@@ -45,8 +45,16 @@ internal sealed class ExpressionEffects : ExpressionVisitor
         if (method.DeclaringType is null || !DataField.IsLibrary(method.DeclaringType))
             return !(isGetter && method.IsDefined(typeof(CompilerGeneratedAttribute)));
         return !isGetter
-            && operands.Any(static o =>
-                o is not null && o.Type != typeof(Random) && !ReadOnlyTypes.NeverChanges(o.Type)
-            );
+            && (method.GetParameters().Any(static p => p.ParameterType.IsByRef) || operands.Any(IsMutable));
     }
+
+    // An interpolated string passes its parts as objects, or as an array of them.
+    private static bool IsMutable(Expression? operand) =>
+        operand switch
+        {
+            null => false,
+            UnaryExpression { NodeType: ExpressionType.Convert, Method: null } boxed => IsMutable(boxed.Operand),
+            NewArrayExpression array => array.Expressions.Any(IsMutable),
+            _ => operand.Type != typeof(Random) && !ReadOnlyTypes.NeverChanges(operand.Type),
+        };
 }

@@ -45,13 +45,21 @@ internal static class ExpressionValues
     }
 
     /// <summary>Returns a function that evaluates an expression for many values of its parameter.</summary>
-    public static Func<TIn, object?> Reader<TIn>(Expression expression, ParameterExpression input)
+    /// <param name="expression">The expression.</param>
+    /// <param name="input">The parameter.</param>
+    /// <param name="mayChange">Whether to read a variable each time. Otherwise it is read now.</param>
+    public static Func<TIn, object?> Reader<TIn>(Expression expression, ParameterExpression input, bool mayChange)
     {
         if (expression == input)
             return static value => value;
-        if (IsVariable(expression))
+        if (!IsVariable(expression))
+            return Expression
+                .Lambda<Func<TIn, object?>>(Expression.Convert(expression, typeof(object)), input)
+                .Compile();
+        if (mayChange)
             return _ => Of(expression);
-        return Expression.Lambda<Func<TIn, object?>>(Expression.Convert(expression, typeof(object)), input).Compile();
+        object? constant = Of(expression);
+        return _ => constant;
     }
 
     /// <summary>
@@ -100,7 +108,10 @@ internal static class ExpressionValues
         return values;
     }
 
-    /// <summary>Finds spans, which .NET's interpreter cannot hold. C# makes one in <c>array.Contains(1)</c>.</summary>
+    /// <summary>
+    /// Finds what .NET's interpreter gets wrong. It cannot hold a span, which C# makes in <c>array.Contains(1)</c>, and
+    /// it calls a copy of a struct that is a field of another struct.
+    /// </summary>
     private sealed class Compilation : ExpressionVisitor
     {
         private bool isNeeded;
@@ -114,7 +125,15 @@ internal static class ExpressionValues
 
         public override Expression? Visit(Expression? node)
         {
-            isNeeded |= node is { Type.IsByRefLike: true };
+            isNeeded |=
+                node
+                    is { Type.IsByRefLike: true }
+                        or MemberExpression
+                        {
+                            Member: FieldInfo,
+                            Type: { IsValueType: true, IsPrimitive: false },
+                            Expression.Type.IsValueType: true
+                        };
             return base.Visit(node);
         }
     }

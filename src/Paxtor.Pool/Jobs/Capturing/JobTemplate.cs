@@ -19,6 +19,9 @@ internal sealed class JobTemplate<TIn>
     /// <summary>Those of the sent values whose expression does not have the input.</summary>
     private readonly RepeatedValue?[] repeated;
 
+    /// <summary>The method of the last job. Null before the first.</summary>
+    private JobMethod? last;
+
     /// <param name="lambda">The lambda.</param>
     /// <param name="result">The type of the results.</param>
     /// <param name="inputs">The inputs. Only a collection is read here.</param>
@@ -31,13 +34,16 @@ internal sealed class JobTemplate<TIn>
         this.serializer = serializer;
         job = new JobLambda(lambda, result, serializer);
         ParameterExpression input = lambda.Parameters[0];
-        readers = Array.ConvertAll(job.Values, e => e is null ? null : ExpressionValues.Reader<TIn>(e, input));
         ExpressionEffects?[] effects = Array.ConvertAll(job.Values, e =>
             e is null ? null : new ExpressionEffects(e, input)
         );
-        // An iterator may refill a buffer that the lambda passes to each job.
+        // An iterator may refill a buffer that the lambda passes to each job. Where only the caller's loop could change
+        // a value, all jobs get the first: otherwise their results would depend on timing.
         bool isCollection = MapInputs<TIn>.IsCollection(inputs);
         bool mayChange = !isCollection || effects.Any(static e => e is { MayChangeObjects: true });
+        readers = Array.ConvertAll(job.Values, e =>
+            e is null ? null : ExpressionValues.Reader<TIn>(e, input, mayChange)
+        );
         repeated = new RepeatedValue?[effects.Length];
         for (int position = 0; position < repeated.Length; position++)
         {
@@ -53,29 +59,36 @@ internal sealed class JobTemplate<TIn>
     public JobMethod? Method => job.Method;
 
     /// <summary>Returns the job for the next input.</summary>
-    /// <exception cref="JobCaptureException">The receiver, or a value that all jobs get, cannot be sent.</exception>
+    /// <exception cref="JobCaptureException">The first receiver, or a value of all jobs, cannot be sent.</exception>
     public CapturedJob With(TIn input)
     {
         object?[] values = new object?[readers.Length];
         for (int position = 0; position < values.Length; position++)
             values[position] = readers[position]?.Invoke(input);
-        JobMethod method = job.MethodFor(values[0]);
+        JobMethod method;
+        try
+        {
+            last = method = job.MethodFor(values[0]);
+        }
+        catch (JobCaptureException e) when (last is not null)
+        {
+            return Failed(last, e);
+        }
+
         CallWriter call = new(method, serializer);
         call.WriteMethod(job.Services);
-        Exception? failure = null;
-        for (int position = 0; position < values.Length && failure is null; position++)
+        for (int position = 0; position < values.Length; position++)
         {
             if (repeated[position]?.Encode(method, values[position]) is { } shared)
                 call.Append(shared);
-            else if (job.IsSent(position))
-                failure = TryWrite(call, position, values[position]);
+            else if (job.IsSent(position) && TryWrite(call, position, values[position]) is { } failure)
+                return Failed(method, failure);
         }
 
-        return new CapturedJob(method, failure is null ? call.End() : EncodedCall.Empty, job.TokenIn(values))
+        return new CapturedJob(method, call.End(), job.TokenIn(values))
         {
             Conversion = job.Conversion,
             Culture = culture,
-            Failure = failure,
         };
     }
 
@@ -95,6 +108,9 @@ internal sealed class JobTemplate<TIn>
         foreach (object? receiver in inputs.Cast<object?>().DistinctBy(static i => i?.GetType()))
             job.MethodFor(receiver);
     }
+
+    private static CapturedJob Failed(JobMethod method, Exception failure) =>
+        new(method, EncodedCall.Empty, CancellationToken.None) { Failure = failure };
 
     private static Exception? TryWrite(CallWriter call, int position, object? value)
     {

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Paxtor.Pool.Values;
 using Paxtor.Serialization;
 
@@ -9,7 +10,8 @@ namespace Paxtor.Pool.Jobs;
 /// </summary>
 /// <remarks>
 /// Only serializing an object again shows whether its content has changed. If it may have, a small one is serialized
-/// for each job. That is too slow for a large one, which is compared at its second use and after its last.
+/// for each job. That is too slow for a large one, which is compared at its second use and after its last. The usual
+/// buffer, an array of numbers, is compared with a copy of its memory at each use.
 /// </remarks>
 /// <param name="position">Its position in the call: see <see cref="JobLambda"/>.</param>
 /// <param name="mayChange">Whether the map runs code that may change an object between two inputs.</param>
@@ -27,6 +29,9 @@ internal sealed class RepeatedValue(int position, bool mayChange, IPayloadSerial
     /// <summary>Whether the content of <see cref="value"/> may change.</summary>
     private bool isMutable;
 
+    /// <summary>The memory of <see cref="value"/> when it was encoded, if it is a mutable array of numbers.</summary>
+    private byte[]? memory;
+
     /// <summary>Whether <see cref="value"/> is serialized for each job.</summary>
     private bool isUnshared;
 
@@ -39,26 +44,33 @@ internal sealed class RepeatedValue(int position, bool mayChange, IPayloadSerial
         if (isFirst || !RuntimeHelpers.Equals(value, next))
         {
             CheckUnchanged();
-            (method, value, encoded, uses, isUnshared) = (nextMethod, next, null, 0, false);
+            (method, value) = (nextMethod, next);
+            Forget(unshares: false);
             isMutable = next is not null && MayChange(next.GetType());
             // An expression such as Load(++page) may never yield the same object twice.
             if (!isFirst)
                 return null;
         }
 
-        if (uses == 1 && isMutable && (encoded!.Values is null || HasChanged()))
-            (encoded, uses, isUnshared) = (null, 0, true);
+        if (encoded is not null && isMutable && IsOutdated())
+            Forget(unshares: true);
         if (isUnshared)
             return null;
+        if (encoded is null)
+        {
+            encoded = Write();
+            memory = isMutable && MemoryOf(value) is { Length: > 0 } numbers ? numbers.ToArray() : null;
+        }
+
         uses++;
-        return encoded ??= Write();
+        return encoded;
     }
 
     /// <summary>Call it when no more jobs get the present value.</summary>
     /// <exception cref="JobCaptureException">Jobs may have got an outdated value.</exception>
     public void CheckUnchanged()
     {
-        if (uses > 2 && isMutable && HasChanged())
+        if (uses > 2 && isMutable && memory is null && HasChanged())
             throw new JobCaptureException(
                 $"The results of the map of {method} may be wrong: {method!.NameOfValue(position)} has changed while "
                     + "the map read its inputs, but it is too large to be serialized for each job. Assign a new object "
@@ -69,6 +81,19 @@ internal sealed class RepeatedValue(int position, bool mayChange, IPayloadSerial
     // Serializing a query runs it, and it may give other items each time.
     private bool MayChange(Type type) =>
         mayChange ? !ReadOnlyTypes.NeverChanges(type) : CollectionType.Of(type) is { Item: not null, IsLazy: true };
+
+    private void Forget(bool unshares) => (encoded, memory, uses, isUnshared) = (null, null, 0, unshares);
+
+    private bool IsOutdated() =>
+        memory is not null
+            ? !MemoryOf(value).SequenceEqual(memory)
+            : uses == 1 && (encoded!.Values is null || HasChanged());
+
+    /// <summary>Empty for anything but an array of numbers that fits into a span.</summary>
+    private static ReadOnlySpan<byte> MemoryOf(object? value) =>
+        value is Array { Length: <= int.MaxValue / sizeof(long) } array && array.GetType().GetElementType()!.IsPrimitive
+            ? MemoryMarshal.CreateReadOnlySpan(ref MemoryMarshal.GetArrayDataReference(array), Buffer.ByteLength(array))
+            : [];
 
     private bool HasChanged() => !Write().Bytes.AsSpan().SequenceEqual(encoded!.Bytes);
 

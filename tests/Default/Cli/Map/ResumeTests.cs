@@ -43,14 +43,16 @@ public sealed class ResumeTests : IDisposable
     [InlineData("b c", "1 a\n2 b", 0)]
     [InlineData("a", "1 a\n2 a", 0)]
     [InlineData("a a", "1 a\n2 a", 1)]
-    public async Task SkippedFailure_FailsTheRun(string inputs, string logged, int expected)
+    [InlineData("a b", "1 a\n2 b", 0, "--halt now,success=1")]
+    [InlineData("a b", "1 a\n2 b", 1, "--halt now,success=2")]
+    public async Task SkippedFailure_FailsTheRun(string inputs, string logged, int expected, string options = "")
     {
         // The first command has failed.
         await File.WriteAllLinesAsync(
             folder["log"],
             logged.Split('\n').Select(static (l, i) => $"{l[0]}\t:\t1\t1\t0\t0\t{(i == 0 ? 3 : 0)}\t0\ttrue {l[2]}")
         );
-        (int code, _, string errors) = await Shell.RunAsync(folder.Path, $"{Resume} true ::: {inputs}");
+        (int code, _, string errors) = await Shell.RunAsync(folder.Path, $"{Resume} {options} true ::: {inputs}");
         Assert.Equal((expected, expected == 1), (code, errors.Contains("--resume-failed", StringComparison.Ordinal)));
     }
 

@@ -54,6 +54,12 @@ public sealed partial class UnionTests
         Assert.Equal("""{"Cat":{"Lives":9,"Name":"b"}}""", saves.Stored);
     }
 
+    [Fact]
+    public void CaseWhoseConstructorThrows_IsNotReadAsAnEmptyOne() =>
+        Assert.Throws<ArgumentOutOfRangeException>(() =>
+            new Saves { Stored = """{"Checked":{"Count":-1}}""" }.Start<Result<Checked>>()
+        );
+
     [Theory]
     [InlineData("""{"Fish":{}}""")]
     [InlineData("""{"Cat":{"Name":"a"},"Hound":{"Name":"a"}}""")]
@@ -68,6 +74,7 @@ public sealed partial class UnionTests
     [Theory]
     [InlineData(typeof(Result<Action>), "case System.Action: code cannot be sent")]
     [InlineData(typeof(Option<Stream>), "a stream is local")]
+    [InlineData(typeof(Open), "with [JsonDerivedType]")]
     [InlineData(typeof(Namesakes), "two cases of the union have the name Cat")]
     public void CaseThatCannotBeRead_RefusesTheType(Type type, string message) =>
         Assert.Contains(
@@ -154,6 +161,10 @@ public sealed partial class UnionTests
     internal closed record Polygon : Shape;
 
     internal sealed record Square(double Side) : Polygon;
+
+    internal closed record Open;
+
+    internal abstract record Middle : Open;
 
     internal closed record Option<T>;
 

@@ -42,6 +42,15 @@ public sealed class LocalTimeZoneTests
     }
 
     [Fact]
+    public void ZoneWithoutAName_WhoseOffsetsTheHostHas_LeavesTheHostsZone()
+    {
+        LocalTimeZone own = LocalTimeZone.OfThisProcess();
+        (own with { Id = "Local" }).Adopt();
+        Assert.Equal(own, LocalTimeZone.OfThisProcess());
+        Assert.NotEqual("Local", Environment.GetEnvironmentVariable("TZ"));
+    }
+
+    [Fact]
     public void Zone_ThatTheOptionsName_IsLeftToWorkers()
     {
         PoolOptions options = new() { Environment = new Dictionary<string, string> { ["TZ"] = "UTC" } };

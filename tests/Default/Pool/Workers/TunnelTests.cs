@@ -21,6 +21,7 @@ public sealed class TunnelTests
         await using Sshd sshd = await StartHostsAsync(network);
         using TempFolder folder = new();
         await File.WriteAllTextAsync(folder[".hosts.paxtor"], $"{Open} 2 workers=2");
+        await File.AppendAllTextAsync(sshd.Arguments[^1], "ClearAllForwardings yes\nRemoteCommand tmux\n");
         const string Used = $"used pool@{Open} pool-2@{Open}";
 
         await using ChildProcess master = StartMaster(network, sshd, folder, "default");

@@ -89,7 +89,8 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
         computed = new ComputedProperties(this.options);
         DictionaryKeys keys = new(this.options, plain, computed);
         this.options.Converters.Add(keys);
-        this.options.Converters.Add(new UnionConverter(plain));
+        UnionConverter unions = new(plain);
+        this.options.Converters.Add(unions);
         // A converter starts a serialization of its own, which would number references anew.
         if (options.ReferenceHandler is null)
             this.options.Converters.Add(new CollectionConverter());
@@ -102,7 +103,9 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer, IJsonSerializer
             type.IsDefined(typeof(JsonConverterAttribute), inherit: false)
             || this.options.Converters.Any(c => c is not (DictionaryKeys or UnionConverter) && c.CanConvert(type))
         );
-        states = new(() => new JsonStateReader(this.options, plain));
+        states = new(() =>
+            new JsonStateReader(this.options, new JsonSerializerOptions(plain) { Converters = { unions } })
+        );
         // The JSON is only read by this class, as UTF-8. It is never part of a page.
         writerOptions = new JsonWriterOptions
         {

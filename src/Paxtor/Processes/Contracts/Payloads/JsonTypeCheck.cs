@@ -163,7 +163,8 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, ComputedPrope
         }
         catch (Exception e) when (e is NotSupportedException or InvalidOperationException or ArgumentException)
         {
-            throw new ContractException($"{path}: {e.Message}", e);
+            string remedy = IsClosed(type) ? " List the derived types that you send with [JsonDerivedType]." : "";
+            throw new ContractException($"{path}: {e.Message}{remedy}", e);
         }
     }
 
@@ -222,9 +223,11 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, ComputedPrope
             );
     }
 
+    private static bool IsClosed(Type type) => type.IsDefined(typeof(IsClosedTypeAttribute), inherit: false);
+
     private static string WhyUnknown(Type type)
     {
-        if (type.IsDefined(typeof(IsClosedTypeAttribute), inherit: false))
+        if (IsClosed(type))
             return "its derived types are missing from the JSON metadata. Mark it with "
                 + "[JsonPolymorphic(InferClosedTypePolymorphism = true)].";
         return type.IsInterface

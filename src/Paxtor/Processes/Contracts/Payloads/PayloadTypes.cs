@@ -94,8 +94,8 @@ internal sealed class DeclaringSerializer(
 
     public ProcessDeclarations Declarations { get; } = declarations;
 
-    /// <summary>Whether half of a surrogate pair is an error. Otherwise it may arrive as U+FFFD.</summary>
-    public bool RefusesBrokenText { get; init; }
+    /// <summary>See <see cref="RoundTrip"/>.</summary>
+    public bool IsExact { get; init; }
 
     public void Check(Type type)
     {
@@ -111,13 +111,7 @@ internal sealed class DeclaringSerializer(
         else if (verifies == false)
             json.Write(bytes, value);
         else
-            new RoundTrip(json, Declarations.Warn).WriteMessage(
-                json,
-                bytes,
-                value,
-                verifies == true,
-                RefusesBrokenText
-            );
+            new RoundTrip(json, Declarations.Warn, IsExact).WriteMessage(json, bytes, value, always: verifies == true);
     }
 
     public T? Deserialize<T>(ReadOnlySpan<byte> bytes)

@@ -54,26 +54,56 @@ public sealed class LambdaTests
     }
 
     [Fact]
-    public async Task Map_OfACollection_DoesNotSeeWhatTheLoopAddsToAnArgument()
+    public async Task Map_OfACollection_DoesNotSeeWhatTheLoopChanges()
     {
         await using JobNetwork network = await JobNetwork.StartAsync();
         List<int> seen = [];
-        await foreach (var job in network.Pool.MapAsync(Enumerable.Range(0, 500), n => CountOf(seen, n)))
-            seen.Add(job.Result);
+        int last = 0;
+        await foreach (var job in network.Pool.MapAsync(Enumerable.Range(0, 500), n => CountOf(seen, last, $"{n}")))
+            seen.Add(last = job.Result);
         Assert.Equal(Enumerable.Range(0, 500), seen.Order());
     }
 
     [Fact]
-    public async Task Map_WhoseLargeArgumentChangesLate_Fails_UnlessItIsReplaced()
+    public async Task Map_SeesAVariableThatItsLambdaPassesByReference()
+    {
+        await using JobNetwork network = await JobNetwork.StartAsync();
+        int count = 0;
+        Assert.Equal(
+            [2, 4, 6],
+            await MapAsync(network.Pool, [1, 2, 3], _ => Work.Add(Interlocked.Increment(ref count), count))
+        );
+    }
+
+    [Fact]
+    public async Task Map_SeesEachChangeOfALargeArray_AlsoOneThatIsUndone()
     {
         await using JobNetwork network = await JobNetwork.StartAsync();
         int[] buffer = new int[5_000];
+        Assert.Equal([0, 0, 0, 3, 4], await MapAsync(network.Pool, Inputs(), _ => buffer.Sum()));
+
+        IEnumerable<int> Inputs()
+        {
+            for (int i = 0; i < 5; i++)
+            {
+                buffer[i] = i < 3 ? 0 : i;
+                yield return i;
+                buffer[i] = 0;
+            }
+        }
+    }
+
+    [Fact]
+    public async Task Map_WhoseLargeObjectChangesLate_Fails_UnlessItIsReplaced()
+    {
+        await using JobNetwork network = await JobNetwork.StartAsync();
+        List<int> items = [.. new int[5_000]];
         Assert.Equal(
             [0, 0, 0, 0, 1, 1, 1, 1],
-            await MapAsync(network.Pool, Inputs(() => buffer = [1, .. buffer]), _ => FirstOf(buffer))
+            await MapAsync(network.Pool, Inputs(() => items = [1, .. items]), _ => FirstOf(items))
         );
         JobCaptureException error = await Assert.ThrowsAsync<JobCaptureException>(() =>
-            MapAsync(network.Pool, Inputs(() => buffer[0]++), _ => FirstOf(buffer))
+            MapAsync(network.Pool, Inputs(() => items[0]++), _ => FirstOf(items))
         );
         Assert.Contains("the argument for 'numbers' has changed", error.Message, StringComparison.Ordinal);
 
@@ -86,6 +116,27 @@ public sealed class LambdaTests
                 yield return i;
             }
         }
+    }
+
+    [Fact]
+    public async Task Run_ChangesAStructInsideAStruct()
+    {
+        await using JobNetwork network = await JobNetwork.StartAsync();
+        (Tally Inner, int Other) outer = default;
+        Assert.Equal(3, await network.Pool.RunAsync(() => Work.Add(outer.Inner.Next(), outer.Inner.Next())));
+    }
+
+    [Fact]
+    public async Task SetWithAComparer_ThatWouldArriveAsAList_IsRefused()
+    {
+        await using JobNetwork network = await JobNetwork.StartAsync();
+        IEnumerable<string> words = new HashSet<string>(["A"], StringComparer.OrdinalIgnoreCase);
+        JobCaptureException error = await Assert.ThrowsAsync<JobCaptureException>(() =>
+            network.Pool.RunAsync(() => words.Contains("a"))
+        );
+        Assert.Contains("deserialized as a list", error.Message, StringComparison.Ordinal);
+        words = new HashSet<string>(["A"], StringComparer.Ordinal);
+        Assert.True(await network.Pool.RunAsync(() => words.Contains("A")));
     }
 
     [Fact]
@@ -136,6 +187,12 @@ public sealed class LambdaTests
         Flat[] inputs = [new Flat(), new Rate(2), new Flat()];
         var results = await network.Pool.MapAsync(inputs, t => Work.Echo(t)).OrderBy(static r => r.Index).ToListAsync();
         Assert.Equal([null, typeof(JobCaptureException), null], results.Select(static r => r.Error?.GetType()));
+        ITariff[] tariffs = [new Flat(), new Secret(1), new Flat()];
+        var prices = await network
+            .Pool.MapAsync([0, 1, 2], i => tariffs[i].Of(1))
+            .OrderBy(static r => r.Index)
+            .ToListAsync();
+        Assert.Equal([null, typeof(JobCaptureException), null], prices.Select(static r => r.Error?.GetType()));
     }
 
     [Fact]
@@ -202,9 +259,10 @@ public sealed class LambdaTests
 
     public static string Pick(ImmutableArray<Row> rows, int number) => rows[number].Name;
 
-    public static int CountOf(List<int> items, int number) => items.Count + number;
+    public static int CountOf(List<int> items, int more, string number) =>
+        items.Count + more + int.Parse(number, provider: null);
 
-    public static int FirstOf(int[] numbers) => numbers[0];
+    public static int FirstOf(List<int> numbers) => numbers[0];
 
     public static string Both(ITariff first, int number, ITariff second) => $"{first.Of(10)} {second.Of(10)} {number}";
 
