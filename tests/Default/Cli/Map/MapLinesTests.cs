@@ -68,13 +68,14 @@ public sealed class MapLinesTests : IDisposable
         "p --joblog l echo ::: a a >/dev/null; sed -i 2d l; p --joblog l --resume --results {#} echo ::: a a; cat 1",
         "a\n"
     )]
+    // With GNU parallel's quoting, the command for "it's" has failed.
     [InlineData(
         """
             printf '%s\0' 'a b' "it's" k=v é a:b $'x\ny' > in; c='echo {%} "{}" > /dev/null; echo {}'
             parallel --will-cite -0 --joblog log "$c" < in &> /dev/null
-            printf 'new\0' >> in; p -0 --joblog log --resume "$c" < in
+            printf 'new\0' >> in; p -0 --joblog log --resume "$c" < in 2> /dev/null; echo $?
             """,
-        "new\n"
+        "new\n1\n"
     )]
     [InlineData(
         "p --joblog l echo ::: a b >/dev/null; sed -i 's/$/\\r/; 1s/^/\\xef\\xbb\\xbf/' l; p --joblog l --resume echo ::: b c a",
