@@ -2,6 +2,7 @@ using System.Collections.ObjectModel;
 using System.ComponentModel;
 using System.Reflection;
 using System.Runtime.InteropServices;
+using System.Runtime.Loader;
 using Paxtor.Foundation.Unix;
 
 namespace Paxtor.Cli.Running;
@@ -35,10 +36,12 @@ internal sealed class UserProgram(IReadOnlyList<string> arguments)
     private static readonly Lazy<string[]> OwnNames = new(static () => [.. OwnVariables.Value.Select(NameOf)]);
 
     /// <summary>
-    /// .NET ignores SIGPIPE. A pool worker is another program, and also ignores what its shell's <c>&amp;</c> does.
+    /// .NET ignores SIGPIPE. A pool worker, which has the same entry assembly in a load context of its own, also
+    /// ignores what its shell's <c>&amp;</c> does.
     /// </summary>
     private static readonly ulong DefaultSignals =
         Assembly.GetEntryAssembly() == typeof(UserProgram).Assembly
+        && AssemblyLoadContext.GetLoadContext(typeof(UserProgram).Assembly) == AssemblyLoadContext.Default
             ? ProgramStart.SetOf(Libc.SIGPIPE, Libc.SIGCHLD)
             : ProgramStart.SetOf(Libc.SIGPIPE, Libc.SIGCHLD, Libc.SIGINT, Libc.SIGQUIT);
 
