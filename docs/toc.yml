@@ -129,6 +129,8 @@
       href: guides/hosting.md
     - name: What Paxtor does to your process
       href: guides/hosting-process.md
+    - name: Several applications
+      href: guides/several-applications.md
     - name: Several clusters
       href: guides/several-clusters.md
     - name: Web instances, workers and tools

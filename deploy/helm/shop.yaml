@@ -32,8 +32,6 @@ spec:
               value: paxtor-0@paxtor-0.paxtor:4700,paxtor-1@paxtor-1.paxtor:4700,paxtor-2@paxtor-2.paxtor:4700
             - name: Paxtor__SecretFile
               value: /etc/paxtor/secret
-            - name: Paxtor__OnLost
-              value: Fence # An outage does not terminate the process.
             # Only if processes of one pod call those of another. The host name of such a pod resolves nowhere.
             - name: Paxtor__Listen
               value: "*:4702"

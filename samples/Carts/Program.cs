@@ -20,6 +20,7 @@ WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 builder.AddPaxtor();
 builder.Services.AddProcess<Cart>(options => options.IdleTimeout = TimeSpan.FromMinutes(15));
 builder.Services.AddHostedService<Customers>();
+builder.Services.AddHealthChecks().AddPaxtor();
 WebApplication app = builder.Build();
 
 app.Use(

@@ -19,7 +19,7 @@ app.MapGet("/lines", async (string room, INames names, CancellationToken aborted
 {
     if (!Fits(room, 30))
         return Results.BadRequest();
-    var messages = await names.GetTopic<ChatLine>(room).SubscribeUntilShutdownAsync(aborted);
+    var messages = await names.GetTopic<ChatLine>(room).SubscribeAsync(aborted);
     return Results.ServerSentEvents(messages.Select(ToEvent).Prepend(new(null, "joined")));
 });
 app.MapPost("/lines", async (string room, ChatLine line, INames names, CancellationToken aborted) =>

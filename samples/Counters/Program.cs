@@ -20,7 +20,6 @@ PaxtorOptions options = new()
     Quorum = { string.Join(',', ports.Select((port, i) => $"counters{i + 1}@127.0.0.1:{port}")) },
     DataDirectory = Path.Combine(".paxtor", "counters", $"node{number}"),
     SessionTimeToLive = TimeSpan.FromSeconds(4),
-    OnLost = OnLost.Fence,
 };
 options.Processes.Add<Counter>(counter => counter.IdleTimeout = TimeSpan.FromMinutes(15));
 await using PaxtorNode node = await PaxtorNode.StartAsync(options);

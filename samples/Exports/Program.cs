@@ -11,7 +11,7 @@ using Paxtor.JobQueues;
 // http://localhost:5110/paxtor shows the queue. Kill the program during an export, and its next start repeats it.
 
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
-builder.AddPaxtor(static options => options.OnLost = OnLost.Fence);
+builder.AddPaxtor();
 builder.Services.AddJobQueue<Export, Exporter>("exports", static options =>
 {
     options.LimitPerKey = 3;

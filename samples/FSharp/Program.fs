@@ -60,7 +60,6 @@ let main =
             Paxtor.node (fun options ->
                 options.Quorum.Add PaxtorOptions.SingleQuorum
                 options.Durability <- DurabilityMode.Memory
-                options.OnLost <- OnLost.Fence
 
                 options.Processes.Add<Account>(fun account -> account.IdleTimeout <- TimeSpan.FromMinutes 15.0)
                 |> ignore)

@@ -17,7 +17,6 @@ builder.AddPaxtor(static options => options.MaxQueueWorkers = 20);
 builder.Services.AddJobQueue<MethodCall, MethodCallRunner>("default", static options =>
 {
     options.Workers = 20;
-    options.UseDedicatedThreads = true;
 
     // RecurringJob.AddOrUpdate<Cleanup>("cleanup", x => x.Run(30), "*/10 * * * * *");
     options.AddRecurringJob("cleanup", Schedule.Cron("*/10 * * * * *"), MethodCall.Of<Cleanup>(x => x.Run(30)));

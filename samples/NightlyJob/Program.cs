@@ -9,7 +9,7 @@ using Paxtor;
 // `paxtor jobs` shows the job's history, and runs, pauses and resumes it. In code, inject IScheduledJobs.
 
 HostApplicationBuilder builder = Host.CreateApplicationBuilder(args);
-builder.AddPaxtor(static options => options.OnLost = OnLost.Fence);
+builder.AddPaxtor();
 Schedule nights = builder.Configuration.GetValue<TimeSpan?>("Every") is { } span
     ? Schedule.Every(span)
     : Schedule.Cron("0 2 * * *", "Europe/Berlin");

@@ -10,8 +10,9 @@ using Paxtor;
 //   curl localhost:5080/ready
 
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
-builder.AddPaxtor(static options => options.OnLost = OnLost.Fence);
+builder.AddPaxtor();
 builder.Services.AddSingleton<SeatStore>();
+builder.Services.AddHealthChecks().AddPaxtor();
 WebApplication app = builder.Build();
 
 app.MapPost(

@@ -6,7 +6,7 @@ using Paxtor;
 //   dotnet run --project samples/Worker
 
 HostApplicationBuilder builder = Host.CreateApplicationBuilder(args);
-builder.AddPaxtor(static options => options.OnLost = OnLost.Fence);
+builder.AddPaxtor();
 builder.Services.AddHostedService<Invoicing>();
 await builder.Build().RunAsync();
 

@@ -36,6 +36,6 @@ public static class PaxtorEtcdServiceCollectionExtensions
                         options.UseEtcd(section.GetSection(ConnectionStringSyntax.Etcd));
                 }
             );
-        return services.AddSingleton(new SectionRequest(node));
+        return services;
     }
 }

@@ -12,6 +12,10 @@ public interface IJobHandler<in TJob>
     /// or deleted, or the host's shutdown can wait no longer. From then on the attempt cannot complete the job, even if
     /// it returns normally.
     /// </param>
-    /// <remarks>A job can run more than once, so make it idempotent.</remarks>
+    /// <remarks>
+    /// <para>A job can run more than once, so make it idempotent. If it has a key or recurs, and goes on after its
+    /// node has lost the session, <see cref="PaxtorOptions.OnLost"/> applies.</para>
+    /// <para>The handler may block: it runs on a thread of its queue, and returns to one after each await.</para>
+    /// </remarks>
     Task RunAsync(TJob job, JobAttempt attempt, CancellationToken cancellationToken);
 }

@@ -7,6 +7,8 @@ namespace Paxtor.JobQueues;
 /// <remarks>They are read and validated once, when the host starts.</remarks>
 public sealed class JobQueueOptions
 {
+    internal const int DefaultWorkers = 10;
+
     private const int MaxWorkers = 10_000;
     private static readonly TimeSpan Longest = TimeSpan.FromDays(45);
     private static readonly TimeSpan LongestKeepFailed = TimeSpan.FromDays(3653);
@@ -16,7 +18,7 @@ public sealed class JobQueueOptions
 
     /// <summary>The number of jobs that this node runs at a time, from 0 to 10,000. The default is 10.</summary>
     /// <remarks><see cref="PaxtorOptions.MaxQueueWorkers"/> limits the sum over all queues.</remarks>
-    public int Workers { get; set; } = 10;
+    public int Workers { get; set; } = DefaultWorkers;
 
     /// <summary>
     /// The number of jobs with the same <see cref="EnqueueOptions.Key"/> that run at a time in the whole cluster. The
@@ -80,13 +82,6 @@ public sealed class JobQueueOptions
     /// commit. The embedded engine also refuses jobs once its whole store holds 192 MiB.
     /// </remarks>
     public long? MaxBacklogBytes { get; set; }
-
-    /// <summary>Whether each attempt starts on a thread of its own. The default is false.</summary>
-    /// <remarks>
-    /// Set it for a handler that blocks, which would otherwise take the thread pool's threads from web requests. Code
-    /// after an <c>await</c> that has waited runs on the thread pool again.
-    /// </remarks>
-    public bool UseDedicatedThreads { get; set; }
 
     internal ImmutableList<(object Job, EnqueueOptions Options)> RecurringJobs { get; private set; } = [];
 

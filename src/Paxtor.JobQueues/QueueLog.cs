@@ -111,14 +111,6 @@ internal static partial class QueueLog
     public static partial void Postponed(ILogger log, string job, string queue, TimeSpan delay, string reason);
 
     [LoggerMessage(
-        EventId = 714,
-        Level = LogLevel.Warning,
-        Message = "The {Queues} queues of this node can run {Workers} jobs at once, which may exhaust a database's "
-            + "connections. Set Paxtor:MaxQueueWorkers to the number that the node should run."
-    )]
-    public static partial void ManyWorkers(ILogger log, int queues, int workers);
-
-    [LoggerMessage(
         EventId = 717,
         Level = LogLevel.Information,
         Message = "Applied the declaration of the recurring job {Job} of the queue {Queue}: {Schedule}."

@@ -4,12 +4,13 @@ using Paxtor;
 // The service that ../AppHost and deploy/compose.yaml run three times. Its only setting is the connection string.
 
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
-builder.AddPaxtor(static options => options.OnLost = OnLost.Fence);
+builder.AddPaxtor();
 if (builder.Configuration.GetConnectionString("database") is not null)
     builder.UsePaxtorPostgreSql("database");
 builder.Services.AddProcess<Cart>(options => options.IdleTimeout = TimeSpan.FromMinutes(15));
 builder.Services.AddSingleton<Replica>();
 builder.Services.AddClusterSingleton<Manager>("manager");
+builder.Services.AddHealthChecks().AddPaxtor();
 WebApplication app = builder.Build();
 
 app.MapGet("/", (Replica replica) => replica);

@@ -15,8 +15,8 @@ internal sealed class DashboardAccess(PaxtorDashboardOptions options, PaxtorNode
 
     /// <summary>The sentence for those who may not look.</summary>
     public const string Remedy =
-        "Access to the dashboard is denied. To grant access, call app.MapPaxtorDashboard(…).RequireAuthorization(), "
-        + "or set RoleOf in its options to a function that checks the user.";
+        "Access to the dashboard is denied. To grant access, set RoleOf in its options to a function that checks the "
+        + "user, or pass a policy or a role to app.MapPaxtorDashboard(…).RequireAuthorization(…).";
 
     /// <summary>Returns the role of the user; null if he may not even look.</summary>
     public DashboardRole? RoleOf(HttpContext context)
@@ -55,9 +55,24 @@ internal sealed class DashboardAccess(PaxtorDashboardOptions options, PaxtorNode
 
     private bool IsDeveloper(HttpContext context) => environment?.IsDevelopment() == true && IsFromHere(context);
 
-    /// <summary>Whether the application checks the user. AllowAnonymous() overrides RequireAuthorization().</summary>
-    private static bool IsAuthorized(EndpointMetadataCollection? endpoint) =>
-        endpoint?.GetMetadata<IAuthorizeData>() is not null && endpoint.GetMetadata<IAllowAnonymous>() is null;
+    /// <summary>
+    /// Whether the application checks the user with a policy or a role. Merely being signed in is not enough, since
+    /// customers sign in too. AllowAnonymous() overrides RequireAuthorization().
+    /// </summary>
+    private static bool IsAuthorized(EndpointMetadataCollection? endpoint)
+    {
+        if (endpoint?.GetMetadata<IAuthorizeData>() is null || endpoint.GetMetadata<IAllowAnonymous>() is not null)
+            return false;
+        return endpoint.Any(static item =>
+            item switch
+            {
+                AuthorizationPolicy or IAuthorizationRequirementData => true,
+                IAuthorizeData data => !string.IsNullOrWhiteSpace(data.Policy)
+                    || !string.IsNullOrWhiteSpace(data.Roles),
+                _ => false,
+            }
+        );
+    }
 
     /// <summary>
     /// Whether the browser runs on this machine, and has asked for this machine by name. Otherwise another site could

@@ -36,8 +36,8 @@ public static class PaxtorDashboardEndpointExtensions
     /// <param name="pattern">The path of the page.</param>
     /// <param name="configure">Configures the options, such as the role of each user.</param>
     /// <returns>
-    /// The dashboard's endpoints, for <c>RequireAuthorization()</c>. Outside the Development environment, all access is
-    /// denied unless you call that method or set <see cref="PaxtorDashboardOptions.RoleOf"/>.
+    /// The dashboard's endpoints, for <c>RequireAuthorization</c>. Outside the Development environment, all access is
+    /// denied unless you pass a policy or a role to that method, or set <see cref="PaxtorDashboardOptions.RoleOf"/>.
     /// </returns>
     /// <exception cref="InvalidOperationException">No node is registered for the cluster.</exception>
     public static IEndpointConventionBuilder MapPaxtorDashboard(

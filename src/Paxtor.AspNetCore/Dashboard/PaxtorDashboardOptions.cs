@@ -11,9 +11,9 @@ public sealed class PaxtorDashboardOptions
     /// <remarks>
     /// <para>If set, it decides every request, also in Development. No user exceeds the role of the node's
     /// credential.</para>
-    /// <para>By default, users whom the application has authorized are viewers. In the Development environment, a
-    /// browser on the same machine has full access without authorization, so never put that environment behind a
-    /// proxy.</para>
+    /// <para>By default, users who meet a policy or role passed to <c>RequireAuthorization</c> are viewers, and nobody
+    /// else has access. In the Development environment, a browser on the same machine has full access without
+    /// authorization, so never put that environment behind a proxy.</para>
     /// </remarks>
     public Func<HttpContext, DashboardRole?>? RoleOf { get; set; }
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using Paxtor.Cli.Connecting;
 using Paxtor.Cli.Printing;
 using Paxtor.Node;
+using Paxtor.Sessions;
 
 namespace Paxtor.Cli.Commands;
 
@@ -11,7 +12,8 @@ internal static class NamesCommand
     private const string Description = """
         Lists the virtual actors of the cluster.
 
-        Each line shows the key, pid, class, kind, fencing token, uptime and number of restarts.
+        Each line shows the key, pid, class, kind, fencing token, uptime and number of restarts. If a method of an
+        actor has run for over 30 s, a last column shows the method and its age, for the 20 oldest of each node.
 
         Exit codes: 0 listed, even if there are none; 64 usage error; 65 unreadable records were skipped; 69 no quorum;
         78 invalid configuration.
@@ -79,15 +81,31 @@ internal static class NamesCommand
                 .Node.Admin.Keys.ListNamesAsync(skipped, call.Stop)
                 .ToListAsync(call.Stop)
                 .ConfigureAwait(false);
+            ILookup<Pid, SlowMethod> slow = await ClusterUsers
+                .ReadSlowMethodsAsync(call.Node, call.Stop)
+                .ConfigureAwait(false);
             DateTimeOffset now = TimeProvider.System.GetUtcNow();
             names.Sort(static (a, b) => string.CompareOrdinal(a.Key.ToString(), b.Key.ToString()));
             if (call.Get(json))
-                Output.Json(names.Select(View));
+                Output.Json(names.Select(name => View(name, SlowMethodOf(name))));
+            else if (names.Exists(name => SlowMethodOf(name) is not null))
+                Output.Table([
+                    [.. Heading, "SLOW METHOD"],
+                    .. names.Select(RowWithMethod),
+                ]);
             else if (names.Count > 0)
                 Output.Table([Heading, .. names.Select(name => Row(name, now))]);
             else if (skipped.All.Count == 0)
                 Output.Line("No actors found.");
             return Unreadable.Report(skipped);
+
+            SlowMethod? SlowMethodOf(NameInfo name) => name.Pid is { } pid ? slow[pid].FirstOrDefault() : null;
+
+            string[] RowWithMethod(NameInfo name) =>
+                [
+                    .. Row(name, now),
+                    SlowMethodOf(name) is { } method ? $"{method.Name}, for {Output.Ago(now - method.Since)}" : "",
+                ];
         });
         command.Add(CreateRemove());
         command.Add(CreateForNode("move", MoveDescription, static name => $"move all actors off {name}", MoveAsync));
@@ -186,7 +204,7 @@ internal static class NamesCommand
         });
     }
 
-    private static object View(NameInfo name) =>
+    private static object View(NameInfo name, SlowMethod? slow) =>
         new
         {
             Key = name.Key.ToString(),
@@ -197,6 +215,7 @@ internal static class NamesCommand
             name.Token,
             name.Since,
             name.Restarts,
+            SlowMethod = slow is null ? null : new { slow.Name, slow.Since },
         };
 
     private static string[] Row(NameInfo name, DateTimeOffset now) =>

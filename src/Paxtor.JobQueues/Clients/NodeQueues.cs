@@ -24,14 +24,11 @@ internal sealed class NodeQueues
     {
         Node = node;
         Log = node.Loggers.CreateLogger(QueueLog.Category);
-        WorkerLimit = node.MaxQueueWorkers is { } limit ? new NodeWorkerLimit(limit) : null;
     }
 
     public PaxtorNode Node { get; }
 
     public ILogger Log { get; }
-
-    public NodeWorkerLimit? WorkerLimit { get; }
 
     public static NodeQueues Of(PaxtorNode node) => ByNode.GetValue(node, static n => new NodeQueues(n));
 

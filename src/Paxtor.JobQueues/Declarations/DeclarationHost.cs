@@ -8,9 +8,7 @@ namespace Paxtor.JobQueues;
 /// <param name="hosted">The node.</param>
 /// <param name="queue">The queue.</param>
 /// <param name="hasWorkers">Whether this node runs the queue's jobs.</param>
-/// <param name="application">The name of the application.</param>
-internal sealed class DeclarationHost(HostedNode hosted, JobQueue queue, bool hasWorkers, string application)
-    : IHostedService
+internal sealed class DeclarationHost(HostedNode hosted, JobQueue queue, bool hasWorkers) : IHostedService
 {
     private volatile DeclarationKeeper? keeper;
 
@@ -27,12 +25,12 @@ internal sealed class DeclarationHost(HostedNode hosted, JobQueue queue, bool ha
         DeclarationKeeper created = await queue
             .Queues.ChangeAsync(
                 queue.Name,
-                client => ValueTask.FromResult(new DeclarationKeeper(client, application, declared)),
+                client => ValueTask.FromResult(new DeclarationKeeper(client, hosted.Application, declared)),
                 cancellationToken
             )
             .ConfigureAwait(false);
         keeper = created;
-        hosted.HostStarted.UnsafeRegister(_ => Loop.Post(static k => k.Start(), created), null);
+        hosted.WorkBegins.UnsafeRegister(_ => Loop.Post(static k => k.Start(), created), null);
     }
 
     public Task StopAsync(CancellationToken cancellationToken)

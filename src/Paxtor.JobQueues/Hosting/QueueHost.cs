@@ -9,10 +9,13 @@ namespace Paxtor.JobQueues;
 /// <param name="hosted">The node.</param>
 /// <param name="queue">The queue.</param>
 /// <param name="createBinder">Takes what to call if the services are disposed. Returns null without workers.</param>
-internal sealed class QueueHost(HostedNode hosted, JobQueue queue, Func<Action, JobBinder?> createBinder)
-    : IHostedLifecycleService,
-        IAsyncDisposable,
-        IDisposable
+/// <param name="findLimit">Returns the limit that the node's queues share, if any.</param>
+internal sealed class QueueHost(
+    HostedNode hosted,
+    JobQueue queue,
+    Func<Action, JobBinder?> createBinder,
+    Func<NodeWorkerLimit?> findLimit
+) : IHostedLifecycleService, IAsyncDisposable, IDisposable
 {
     /// <summary>How long to wait for the attempts of a host that is disposed without a stop.</summary>
     private static readonly TimeSpan DisposeTimeout = TimeSpan.FromSeconds(2);
@@ -32,16 +35,20 @@ internal sealed class QueueHost(HostedNode hosted, JobQueue queue, Func<Action, 
         JobBinder? binder = createBinder(CancelAttempts);
         if (binder is null)
             return;
-        NodeWorkerLimit? limit = queue.Queues.WorkerLimit;
+        NodeWorkerLimit? limit = findLimit();
+        HandlerThreads threads = new(queue.Name, queue.Options.Workers);
         QueueWorkers created = await queue
             .Queues.ChangeAsync(
                 queue.Name,
-                client => ValueTask.FromResult(new QueueWorkers(client.Queue, queue.Options, binder, limit)),
+                client =>
+                    ValueTask.FromResult(
+                        new QueueWorkers(client.Queue, queue.Options, binder, limit) { Threads = threads }
+                    ),
                 cancellationToken
             )
             .ConfigureAwait(false);
         workers = created;
-        hosted.HostStarted.UnsafeRegister(_ => Loop.Post(static w => w.Start(), created), null);
+        hosted.WorkBegins.UnsafeRegister(_ => Loop.Post(static w => w.Start(), created), null);
         hosted.FinishTimeOver.UnsafeRegister(_ => CancelAttempts(), null);
     }
 

@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
 using Paxtor.Hosting;
+using Paxtor.Node;
 
 namespace Paxtor.JobQueues;
 
@@ -50,17 +51,22 @@ internal sealed class QueueRegistration(string name, Type jobType, string cluste
         ));
         services.AddKeyedSingleton(name, (s, _) => (IJobQueue<TJob>)queue.Resolve(s));
         services.TryAddSingleton<IJobQueue<TJob>>(ResolveOnly<TJob>);
-        services.TryAddKeyedSingleton(cluster.Length == 0 ? null : cluster, (s, _) =>
-            queue.NodeOf(s).Node.GetJobQueues()
-        );
-        services.AddSingleton<IHostedService>(s => new QueueHost(queue.NodeOf(s), queue.Resolve(s), onDisposed =>
-            queue.CreateBinder<TJob>(services, s, onDisposed)
+        services.AddSingleton<IHostedService>(s => new QueueHost(
+            queue.NodeOf(s),
+            queue.Resolve(s),
+            onDisposed => queue.CreateBinder<TJob>(services, s, onDisposed),
+            () => s.GetServices<ClusterLimit>().First(limit => limit.Cluster == cluster).Limit
         ));
         services.AddSingleton<IHostedService>(queue.CreateDeclarationHost);
         if (earlier.Length == 0)
             services.AddSingleton<IHostedService>(s => new QueueStartCheck(services, s));
         if (!Array.Exists(earlier, other => other.Cluster == cluster))
+        {
+            NodeLookup.AddService(services, cluster, static (hosted, _) => hosted.Node.GetJobQueues());
+            services.AddSingleton(s => new ClusterLimit(cluster, () => queue.CreateLimit(s)));
             services.AddSingleton<IHostedService>(queue.CreateMonitor);
+        }
+
         return queue;
     }
 
@@ -75,7 +81,12 @@ internal sealed class QueueRegistration(string name, Type jobType, string cluste
     {
         if (Handler is not null && Handler.Type != typeof(THandler))
             throw Conflict("handler");
-        Handler ??= HandlerRegistration.Add<TJob, THandler>(services);
+        if (Handler is not null)
+            return;
+        Handler = HandlerRegistration.Add<TJob, THandler>(services);
+        services.Configure<PaxtorOptions>(cluster, options =>
+            options.Work.Add(new DeclaredWork(WorkKind.Queue, name, typeof(THandler)))
+        );
     }
 
     /// <summary>Returns the number of the queue's workers that the host starts.</summary>
@@ -91,7 +102,7 @@ internal sealed class QueueRegistration(string name, Type jobType, string cluste
         ScopedHandler<TJob> handler = new(
             services.GetRequiredService<IServiceScopeFactory>(),
             new HandlerResolver(this, registered, services),
-            queue.Options.UseDedicatedThreads,
+            cluster,
             onDisposed
         );
         return arguments =>
@@ -101,10 +112,18 @@ internal sealed class QueueRegistration(string name, Type jobType, string cluste
         };
     }
 
-    private DeclarationHost CreateDeclarationHost(IServiceProvider services)
+    private DeclarationHost CreateDeclarationHost(IServiceProvider services) =>
+        new(NodeOf(services), Resolve(services), CountWorkers(services) > 0);
+
+    private NodeWorkerLimit? CreateLimit(IServiceProvider services)
     {
-        string application = services.GetService<IHostEnvironment>()?.ApplicationName ?? "";
-        return new DeclarationHost(NodeOf(services), Resolve(services), CountWorkers(services) > 0, application);
+        IEnumerable<QueueRegistration> queues = services
+            .GetServices<QueueRegistration>()
+            .Where(q => q.Cluster == cluster);
+        return NodeWorkerLimit.For(
+            NodeOf(services).Node.MaxQueueWorkers,
+            [.. queues.Select(q => q.CountWorkers(services))]
+        );
     }
 
     private static JobQueue<TJob> ResolveOnly<TJob>(IServiceProvider services)
@@ -142,6 +161,16 @@ internal sealed class QueueRegistration(string name, Type jobType, string cluste
 
     private InvalidOperationException Conflict(string what) =>
         new($"The queue '{name}' was already added with another {what}. Give each queue its own name.");
+
+    /// <summary>The limit that the queues of a node share, if they need one.</summary>
+    private sealed class ClusterLimit(string cluster, Func<NodeWorkerLimit?> create)
+    {
+        private readonly Lazy<NodeWorkerLimit?> limit = new(create);
+
+        public string Cluster => cluster;
+
+        public NodeWorkerLimit? Limit => limit.Value;
+    }
 
     /// <summary>A queue in one container. It is no keyed service, since not every container has those.</summary>
     private sealed class Instance(string name, Func<JobQueue> create)

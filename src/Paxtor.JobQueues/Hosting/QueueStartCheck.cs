@@ -1,15 +1,13 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using Paxtor.Processes;
 
 namespace Paxtor.JobQueues;
 
 /// <summary>Checks a host's queues when it starts, before any of their jobs runs.</summary>
 internal sealed class QueueStartCheck(IServiceCollection registered, IServiceProvider services) : IHostedService
 {
-    /// <summary>With more, two instances exceed the 100 connections that PostgreSQL allows by default.</summary>
-    private const int SafeWorkers = 50;
-
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         QueueRegistration[] running =
@@ -17,22 +15,11 @@ internal sealed class QueueStartCheck(IServiceCollection registered, IServicePro
             .. services.GetServices<QueueRegistration>().Where(queue => queue.CountWorkers(services) > 0),
         ];
         HandlerServices.Check(running, registered, services);
-        foreach (IGrouping<string, QueueRegistration> cluster in running.GroupBy(static queue => queue.Cluster))
-            CheckWorkers([.. cluster]);
         if (running.Length > 0)
             await CheckServicesAsync(running).ConfigureAwait(false);
     }
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    /// <summary>The workers of a single queue are already a limit for the node.</summary>
-    private void CheckWorkers(QueueRegistration[] queues)
-    {
-        NodeQueues node = queues[0].Resolve(services).Queues;
-        int workers = queues.Sum(queue => queue.CountWorkers(services));
-        if (node.WorkerLimit is null && queues.Length > 1 && workers > SafeWorkers)
-            QueueLog.ManyWorkers(node.Log, queues.Length, workers);
-    }
 
     /// <exception cref="PaxtorConfigurationException">A filter or decorator would be skipped.</exception>
     private async Task CheckServicesAsync(QueueRegistration[] running)
@@ -41,10 +28,10 @@ internal sealed class QueueStartCheck(IServiceCollection registered, IServicePro
         foreach (QueueRegistration queue in running)
         {
             HandlerResolver resolver = new(queue, registered, services);
-            await InScopeAsync(scope => resolver.Check(scope, log)).ConfigureAwait(false);
+            await InScopeAsync(queue.Cluster, scope => resolver.Check(scope, log)).ConfigureAwait(false);
         }
 
-        await InScopeAsync(scope =>
+        await InScopeAsync(running[0].Cluster, scope =>
             {
                 UnusedServiceCheck unused = new(registered, scope, log);
                 unused.CheckFilters();
@@ -55,9 +42,10 @@ internal sealed class QueueStartCheck(IServiceCollection registered, IServicePro
             .ConfigureAwait(false);
     }
 
-    private async Task InScopeAsync(Action<IServiceProvider> check)
+    private async Task InScopeAsync(string cluster, Action<IServiceProvider> check)
     {
         AsyncServiceScope scope = services.CreateAsyncScope();
+        ScopeOwner.Set(scope.ServiceProvider, cluster);
         await using (scope.ConfigureAwait(false))
             check(scope.ServiceProvider);
     }

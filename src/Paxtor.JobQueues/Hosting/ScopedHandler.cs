@@ -1,16 +1,17 @@
 using Microsoft.Extensions.DependencyInjection;
+using Paxtor.Processes;
 
 namespace Paxtor.JobQueues;
 
 /// <summary>Runs each attempt of a queue in a service scope: first its filters, and then its handler.</summary>
 /// <param name="scopes">The application's services.</param>
 /// <param name="resolver">Builds the handler.</param>
-/// <param name="usesDedicatedThreads">See <see cref="JobQueueOptions.UseDedicatedThreads"/>.</param>
+/// <param name="cluster">The name that was given to <c>AddPaxtor</c>.</param>
 /// <param name="onDisposed">Called if the services have been disposed.</param>
 internal sealed class ScopedHandler<TJob>(
     IServiceScopeFactory scopes,
     HandlerResolver resolver,
-    bool usesDedicatedThreads,
+    string cluster,
     Action onDisposed
 )
 {
@@ -30,9 +31,10 @@ internal sealed class ScopedHandler<TJob>(
             throw;
         }
 
-        await using (scope.ConfigureAwait(false))
+        await using (scope.ConfigureAwait(true))
         {
             IServiceProvider services = scope.ServiceProvider;
+            ScopeOwner.Set(services, cluster);
             Func<Task> run = () => StartHandlerAsync(services, job, attempt);
             foreach (IQueuedJobFilter filter in services.GetServices<IQueuedJobFilter>().Reverse())
             {
@@ -40,25 +42,19 @@ internal sealed class ScopedHandler<TJob>(
                 run = () => filter.InvokeAsync(context).AsTask();
             }
 
-            await run().ConfigureAwait(false);
+            await run().ConfigureAwait(true);
         }
     }
 
-    /// <summary>It changes threads only here, since a filter that awaits would return to the thread pool.</summary>
-    private Task StartHandlerAsync(IServiceProvider services, TJob job, RunningAttempt attempt)
+    private async Task StartHandlerAsync(IServiceProvider services, TJob job, RunningAttempt attempt)
     {
-        if (!usesDedicatedThreads)
-            return CallAsync();
-        const TaskCreationOptions OwnThread = TaskCreationOptions.LongRunning | TaskCreationOptions.DenyChildAttach;
-        return Task.Factory.StartNew(CallAsync, CancellationToken.None, OwnThread, TaskScheduler.Default).Unwrap();
-
-        Task CallAsync()
-        {
-            // A filter may have taken long, and the handler must not start beside its successor.
-            if (attempt.IsCutShort)
-                return Task.CompletedTask;
-            IJobHandler<TJob> handler = (IJobHandler<TJob>)resolver.Resolve(services);
-            return handler.RunAsync(job, attempt.Info, attempt.Token);
-        }
+        // A filter that awaits with ConfigureAwait(false) continues on the thread pool.
+        if (attempt.Threads is { } threads)
+            await threads;
+        // A filter may have taken long, and the handler must not start beside its successor.
+        if (attempt.IsCutShort)
+            return;
+        IJobHandler<TJob> handler = (IJobHandler<TJob>)resolver.Resolve(services);
+        await handler.RunAsync(job, attempt.Info, attempt.Token).ConfigureAwait(true);
     }
 }

@@ -62,8 +62,13 @@ internal sealed class QueueWorkers
 
     private bool MayClaim => free.Count > 0 && !isStopping && !queue.Head.IsPaused;
 
+    /// <summary>Where the handlers run. Null in the simulator, whose scheduler runs everything.</summary>
+    public HandlerThreads? Threads { get; init; }
+
     public void Start()
     {
+        if (isStopping)
+            return;
         queue.LimitPerKey = options.LimitPerKey;
         queue.OfferToWorkers = ClaimWithEnqueue;
         nodeLimit?.Add(this);
@@ -76,6 +81,7 @@ internal sealed class QueueWorkers
         isStopping = true;
         while (held.Count > 0)
             await released.WaitAsync();
+        Threads?.Close();
         Upkeep.Stop();
         await history.StopAsync();
     }
@@ -172,7 +178,7 @@ internal sealed class QueueWorkers
         Session? session = Upkeep.Registered;
         if (session?.IsValid != true || isStopping || held.ContainsKey(id))
             return null;
-        if (nodeLimit?.Room <= 0)
+        if (nodeLimit?.HasRoomFor(this) == false)
             return null;
 
         // Nor does it wait for the end of a worker's last job, which has the same entry in the index.
@@ -219,7 +225,7 @@ internal sealed class QueueWorkers
                 return;
             }
 
-            RunningAttempt attempt = new(queue, options, session, result.Stored);
+            RunningAttempt attempt = new(queue, options, session, result.Stored) { Threads = Threads };
             running.Add(worker, attempt);
             if (Upkeep.InspectionRevision > result.Stored.Revision)
                 Upkeep.InspectSoon(); // A request to stop the job may have overtaken this answer.

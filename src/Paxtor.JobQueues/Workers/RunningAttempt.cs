@@ -17,7 +17,13 @@ internal sealed class RunningAttempt(QueueStore queue, JobQueueOptions options, 
 #pragma warning restore CA1001
 {
     private readonly CancellationTokenSource cancellation = new();
+    private readonly bool failsFast =
+        (claim.Job!.Key.Length > 0 || claim.Job.Recurrence is not null)
+        && queue.Node.Sessions.DefaultOnLost == OnLost.FailFast;
     private LoopTimer? timeout;
+
+    /// <summary>Whether code of the application runs. It is set before that code checks <see cref="IsCutShort"/>.</summary>
+    private volatile bool runsCode;
 
     /// <summary>Set once: by the handler's return, or by the reason to cancel it, whichever comes first.</summary>
     private Ending? ending;
@@ -56,8 +62,16 @@ internal sealed class RunningAttempt(QueueStore queue, JobQueueOptions options, 
     /// <summary>The text of <see cref="Error"/>, taken off the loop since it can run the application's code.</summary>
     public string ErrorText { get; private set; } = "";
 
-    /// <summary>A handler that ignores its token is stopped by fencing tokens alone.</summary>
-    public override bool MustEndNode => false;
+    /// <inheritdoc cref="QueueWorkers.Threads"/>
+    public HandlerThreads? Threads { get; init; }
+
+    /// <summary>Only jobs with a key and recurring jobs are promised to run one at a time.</summary>
+    public override bool MustEndNode => failsFast && runsCode;
+
+    /// <summary>An attempt that outlasts its host may run until the process exits, or the session expires.</summary>
+    public override bool HasBusyHandler => false;
+
+    public override string ToString() => VisibleText.Line($"The job {Job.Id} of the queue {queue.Keys.Name}");
 
     private ProcessScheduler Scheduler => queue.Node.Processes!.Scheduler;
 
@@ -74,7 +88,12 @@ internal sealed class RunningAttempt(QueueStore queue, JobQueueOptions options, 
             timeout.Arm(limit.Value);
         }
 
-        Scheduler.Queue(attempt => _ = attempt.RunAsync(binder, onReturned), this);
+        if (Threads is null)
+            Scheduler.Queue(Run, this);
+        else
+            Threads.Start(Run, this);
+
+        void Run(object? state) => _ = RunAsync(binder, onReturned);
     }
 
     /// <summary>Cancels the handler's token, unless the attempt already has an end. Thread-safe.</summary>
@@ -122,7 +141,9 @@ internal sealed class RunningAttempt(QueueStore queue, JobQueueOptions options, 
         TimeProvider time = Scheduler.Time;
         long startedAt = time.GetTimestamp();
         Activity? span = QueueTelemetry.StartAttempt(queue.Keys.Name, Job);
-        await CallHandlerAsync(binder).ConfigureAwait(OwnContext.IsCurrent);
+        runsCode = true;
+        await CallHandlerAsync(binder).ConfigureAwait(true);
+        runsCode = false;
         if (Error is not null)
             ErrorText = JobError.Describe(Error);
         QueueTelemetry.EndAttempt(queue.Keys.Name, span, End, Error, time.GetElapsedTime(startedAt));
@@ -151,9 +172,9 @@ internal sealed class RunningAttempt(QueueStore queue, JobQueueOptions options, 
             if (Job.Context.Length > 0)
                 CallContext.Current = CallContext.Read(Job.Context);
             Func<RunningAttempt, Task> handler = binder(Job.Arguments);
-            // The thread pool may have been starved, or the process paused, since the claim.
+            // The process may have been paused since the claim.
             if (!IsCutShort)
-                await handler(this).ConfigureAwait(OwnContext.IsCurrent);
+                await handler(this).ConfigureAwait(true);
             TryEnd(session.IsValid ? AttemptEnd.Completed : AttemptEnd.Lost);
         }
 #pragma warning disable CA1031 // It is logged, and stored with the job.

@@ -78,6 +78,6 @@ public static class PaxtorPostgreSqlServiceCollectionExtensions
     {
         ArgumentNullException.ThrowIfNull(services);
         EngineCall.AddTo(services, read, configuration: null);
-        return services.AddSingleton(s => new SectionRequest(read(s).Node));
+        return services;
     }
 }

@@ -21,6 +21,8 @@ internal sealed class PostgreSqlEngine(EngineSources sources, Func<bool> isDevel
 
     internal override bool SharesServers => true;
 
+    internal override bool HasClockRevisions => true;
+
     internal override bool ReusesKeys => false;
 
     internal override long DefaultBacklogBytes => 4L << 30;
@@ -72,8 +74,6 @@ internal sealed class PostgreSqlEngine(EngineSources sources, Func<bool> isDevel
     }
 
     internal override string[] ReadSilentPeers(ICoordinationStore store) => ((PostgreSqlStore)store).SilentPeers;
-
-    internal override bool LacksSection => sources.Section is null;
 
     internal override IReadOnlyList<string> ReadHosts() => sources.Read().Database.Hosts;
 }

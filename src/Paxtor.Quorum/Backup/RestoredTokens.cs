@@ -79,7 +79,8 @@ internal readonly record struct RestoredTokens(DateTimeOffset Now, long Above, b
     /// <summary>Whether a first token is ahead of the clock, which then cannot order this restore and others.</summary>
     public bool IsAheadOfClock(long first) => first > Clock(Now + MaxJitter, HasSmallTokens && first < JsonLimit) + 1;
 
-    private static long Clock(DateTimeOffset time, bool isSmall)
+    /// <summary>Returns the token that the clock shows at a time.</summary>
+    public static long Clock(DateTimeOffset time, bool isSmall)
     {
         Int128 ticks = Math.Max(0, (time - Epoch).Ticks);
         return checked(

@@ -96,6 +96,9 @@ internal sealed class PeerConnection(PeerId peer, string name)
     /// <summary>Whether the peer is a voter whose log is nearly full, on a disk that is full.</summary>
     public bool IsLogNearlyFull { get; set; }
 
+    /// <summary>The capacity in the last status of the peer, if it is a member of the quorum; otherwise 0.</summary>
+    public long StoreCapacity { get; set; }
+
     /// <summary>Its watches; null if it never had one.</summary>
     public ConnectionWatches? Watches { get; set; }
 

@@ -32,6 +32,9 @@ internal sealed class StoreState
     /// </summary>
     public long StoredBytes { get; private set; }
 
+    /// <summary>The part of <see cref="StoredBytes"/> that belongs to leases.</summary>
+    public long LeasedBytes { get; private set; }
+
     /// <summary>The observer of rare changes, or null.</summary>
     public IStoreObserver? Observer { get; set; }
 
@@ -75,7 +78,7 @@ internal sealed class StoreState
         else
         {
             hashes -= StateHasher.Of(old);
-            StoredBytes -= SizeOf(old);
+            Count(old, -1);
             if (old.Lease != 0 && old.Lease != lease)
             {
                 Observer?.OnMoved(old, record);
@@ -86,7 +89,7 @@ internal sealed class StoreState
         }
 
         hashes += StateHasher.Of(record);
-        StoredBytes += SizeOf(record);
+        Count(record, 1);
         if (lease != 0 && old?.Lease == lease)
             Leases.Replace(old, record);
         else if (lease != 0)
@@ -100,7 +103,7 @@ internal sealed class StoreState
     public void Delete(StoreRecord record)
     {
         hashes -= StateHasher.Of(record);
-        StoredBytes -= SizeOf(record);
+        Count(record, -1);
         if (record.Lease != 0)
             Leases.Detach(record);
         Keys.Remove(record.Key);
@@ -130,7 +133,7 @@ internal sealed class StoreState
     {
         changes.Clear();
         hashes = other.hashes;
-        StoredBytes = other.StoredBytes;
+        (StoredBytes, LeasedBytes) = (other.StoredBytes, other.LeasedBytes);
         Revision = other.Revision;
         Leases = other.Leases;
         Keys = other.Keys;
@@ -145,7 +148,7 @@ internal sealed class StoreState
     {
         changes.Clear();
         hashes = 0;
-        StoredBytes = 0;
+        (StoredBytes, LeasedBytes) = (0, 0);
         Revision = revision;
         Leases.Reset(leases, grants);
         foreach (LeaseRecord lease in leases)
@@ -155,7 +158,7 @@ internal sealed class StoreState
         {
             keys.Add(record);
             hashes += StateHasher.Of(record);
-            StoredBytes += SizeOf(record);
+            Count(record, 1);
         }
 
         // In the order of their creation; see LeaseRecord.First. But the session's own key is always the first: a name
@@ -170,6 +173,14 @@ internal sealed class StoreState
         foreach (StoreRecord record in attached)
             Leases.Attach(record);
         Keys = keys;
+    }
+
+    private void Count(StoreRecord record, int sign)
+    {
+        long bytes = sign * SizeOf(record);
+        StoredBytes += bytes;
+        if (record.Lease != 0)
+            LeasedBytes += bytes;
     }
 
     private static long SizeOf(StoreRecord record) => record.DataBytes + RecordOverheadBytes;

@@ -43,6 +43,9 @@ internal sealed class StoreStateMachine
     /// <summary>The approximate size of all keys and values in bytes, in memory and in a snapshot.</summary>
     public long StoredBytes => state.StoredBytes;
 
+    /// <inheritdoc cref="StoreState.LeasedBytes"/>
+    public long LeasedBytes => state.LeasedBytes;
+
     /// <summary>
     /// The number of keys that commands have written or deleted. It is a measure of the processor time on the loop. The
     /// simulator lets the loop stand still for that time.

@@ -45,6 +45,7 @@ internal sealed class QuorumVoter : INetworkHandler
     private readonly FormationProblems problems;
     private readonly FormationProtocol formation;
     private readonly SoleVoterGuard guard;
+    private readonly MemoryCapacity memory;
     private readonly VoterStatusBroadcaster status;
     private readonly VoterTicker ticker;
     private readonly ElectionTimer elections;
@@ -124,7 +125,8 @@ internal sealed class QuorumVoter : INetworkHandler
         problems = new FormationProblems(clock, logger);
         FormationOptions formationOptions = options.ForFormation();
         guard = new SoleVoterGuard(formationOptions, logger);
-        status = new(options, identity.ClusterId, clock, connections, outbox, owner, guard, logger);
+        memory = new MemoryCapacity(options, Machine, connections);
+        status = new(options, identity.ClusterId, clock, connections, outbox, owner, guard, memory, logger);
         worker = startWorker(new LogWorkerRelay(loop, new WorkerReports(this)));
         formation = new FormationProtocol(
             formationOptions,
@@ -290,6 +292,7 @@ internal sealed class QuorumVoter : INetworkHandler
             clock,
             raft,
             Machine,
+            memory,
             History,
             connections,
             outbox,
@@ -512,6 +515,7 @@ internal sealed class QuorumVoter : INetworkHandler
         if (driver is not null)
         {
             RaftNode raft = driver.Raft;
+            memory.Update(raft.Configuration);
             router.SetLeaderless(raft.Leader == 0 || !raft.QuorumActive || guard.Halts);
             driver.RunTurn(router);
             RefreshMembers();

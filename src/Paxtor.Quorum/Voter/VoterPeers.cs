@@ -102,6 +102,7 @@ internal sealed class VoterPeers(
         if (from.VoterId == 0)
             return;
         from.Term = frame.Term;
+        from.StoreCapacity = frame.StoreCapacity;
         bool isNearlyFull = frame.IsLogNearlyFull;
         if (from.IsLogNearlyFull == isNearlyFull)
             return;

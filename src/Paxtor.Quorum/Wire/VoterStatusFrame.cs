@@ -55,6 +55,9 @@ internal readonly record struct VoterStatusFrame
     /// <summary>The size up to which its store takes claims of names.</summary>
     public long NameBytesMax { get; init; }
 
+    /// <summary>The capacity of the store that its own memory allows; 0 if it does not tell.</summary>
+    public long StoreCapacity { get; init; }
+
     /// <summary>See <see cref="Voter.LocalVoterStatus.Problem"/>.</summary>
     public string Problem { get; init; }
 
@@ -113,7 +116,12 @@ internal readonly record struct VoterStatusFrame
             new VoterAddressProto(voter.Name, voter.Endpoint).Write(writer, VoterStatusProto.VotersField);
         foreach (string name in VoterNames ?? [])
             writer.String(VoterStatusProto.VoterNamesField, name);
-        new VoterStatusProto(split: IsSplit, storedBytes: StoredBytes, nameBytesMax: NameBytesMax).WriteFields(writer);
+        new VoterStatusProto(
+            split: IsSplit,
+            storedBytes: StoredBytes,
+            nameBytesMax: NameBytesMax,
+            storeCapacity: StoreCapacity
+        ).WriteFields(writer);
     }
 
     /// <summary>Reads a frame, without the byte of its kind.</summary>
@@ -144,6 +152,7 @@ internal readonly record struct VoterStatusFrame
             IsSplit = status.Split,
             StoredBytes = status.StoredBytes,
             NameBytesMax = status.NameBytesMax,
+            StoreCapacity = status.StoreCapacity,
         };
     }
 

@@ -109,7 +109,8 @@ public sealed class TestCluster : IAsyncDisposable
     /// <summary>Partitions a node from all other nodes and the quorum until <see cref="Heal"/>.</summary>
     /// <remarks>
     /// Its owners' <c>Lost</c> tokens are cancelled, and then other nodes can take over its locks and virtual actors.
-    /// In production, this takes the session's TTL.
+    /// In production, this takes the session's TTL. Code that keeps running has its
+    /// <see cref="PaxtorOptions.SessionGrace"/> first, which <see cref="AdvanceAsync"/> can skip.
     /// </remarks>
     /// <param name="node">The name under which the node joined.</param>
     /// <exception cref="ArgumentException">No node with this name is running.</exception>

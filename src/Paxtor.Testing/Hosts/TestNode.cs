@@ -30,6 +30,8 @@ internal sealed class TestNode(string name, SerialLoop loop, MemoryNetwork netwo
     {
         // A node that has only just got its lease owns nothing yet, and would keep the lease for ever.
         bool ownsNothing = Runtime?.Reporter.Status.SessionValid != true;
+        // A crash gives no time to stop, so the test need not wait for code that ignores its token.
+        Runtime?.Services?.Sessions.Valid?.GraceTicks = 0;
         CutOff();
         if (ownsNothing)
             Store?.End();

@@ -12,15 +12,6 @@ internal sealed class ConfigurationBinding(
     IReadOnlyList<string> nodeSections
 ) : IConfigureNamedOptions<PaxtorOptions>
 {
-    public string Name => name;
-
-    public bool Reads(IConfigurationSection section) =>
-        configuration is IConfigurationSection own && own.Path.Equals(section.Path, StringComparison.OrdinalIgnoreCase);
-
-    /// <summary>Reads only the section, without some of its settings. No engine learns of the section.</summary>
-    public void BindExcept(IReadOnlyList<string> settings, PaxtorOptions options) =>
-        Bind(configuration, options, settings);
-
     public void Configure(PaxtorOptions options) => Configure(Options.DefaultName, options);
 
     public void Configure(string? optionsName, PaxtorOptions options)
@@ -35,7 +26,7 @@ internal sealed class ConfigurationBinding(
         options.Sources.Findings.Errors.AddRange(FindMarkedVariables());
         try
         {
-            Bind(ApplyConnectionString(options), options, skipped: []);
+            Bind(ApplyConnectionString(options), options);
         }
         catch (PaxtorConfigurationException e)
         {
@@ -72,10 +63,10 @@ internal sealed class ConfigurationBinding(
         }
     }
 
-    private void Bind(IConfiguration section, PaxtorOptions options, IReadOnlyList<string> skipped)
+    private void Bind(IConfiguration section, PaxtorOptions options)
     {
         SettingBinder binder = new(options.Sources.Findings, nodeSections);
-        options.Sources.UnknownKeys.AddRange(binder.BindKnown(section, options, skipped));
+        options.Sources.UnknownKeys.AddRange(binder.BindKnown(section, options));
         if (options.Locks is not null)
         {
             // The record is immutable to the application, which may therefore share it between nodes.

@@ -18,6 +18,8 @@ internal sealed class HostSettings(
     {
         if (name != node.Name)
             return;
+        if (!SettingText.IsSet(options.Application))
+            options.Application = environment?.ApplicationName;
         options.IsDevelopment = environment?.IsDevelopment();
         if (environment?.IsDevelopment() == true)
             DevelopmentDefaults.Apply(options, node.Name, environment.ContentRootPath);

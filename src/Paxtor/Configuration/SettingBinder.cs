@@ -29,12 +29,11 @@ internal sealed class SettingBinder(SettingFindings findings, IEnumerable<string
             findings.Errors.Add(SettingNames.ExplainUnknown<T>(unknown, hint));
     }
 
-    /// <summary>Binds a section, except for the skipped settings, and returns its unknown keys.</summary>
+    /// <summary>Binds a section, and returns its unknown keys.</summary>
     /// <exception cref="PaxtorConfigurationException">The layers of a list are ambiguous.</exception>
     public List<IConfigurationSection> BindKnown<[DynamicallyAccessedMembers(Properties)] T>(
         IConfiguration section,
-        T options,
-        IReadOnlyList<string>? skipped = null
+        T options
     )
         where T : class
     {
@@ -47,15 +46,13 @@ internal sealed class SettingBinder(SettingFindings findings, IEnumerable<string
             );
             if (property is null)
                 unknown.Add(key);
-            else if (IsWanted(property))
+            else
                 BindKey(key, options, property);
         }
 
-        foreach (PropertyInfo list in settings.Where(IsList).Where(IsWanted))
+        foreach (PropertyInfo list in settings.Where(IsList))
             SetList(options, list, LayeredList.Read(section, list.Name));
         return unknown;
-
-        bool IsWanted(PropertyInfo property) => skipped?.Contains(property.Name, StringComparer.Ordinal) != true;
     }
 
     /// <summary>Sets a list, whose property must return a <see cref="SettingList"/>. Null changes nothing.</summary>

@@ -2,8 +2,8 @@ using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Paxtor;
-using Paxtor.Foundation.Time;
 using Paxtor.Hosting;
+using Paxtor.Node;
 using Paxtor.Trimming;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -114,22 +114,6 @@ public static class ClusterSingletonServiceCollectionExtensions
         return Add(services, cluster ?? Options.Options.DefaultName, key, typeof(TService), configure, schedule);
     }
 
-    /// <summary>Registers a singleton whose key is the full name of its class.</summary>
-    /// <typeparam name="TService">The background service.</typeparam>
-    /// <param name="services">The service collection.</param>
-    /// <param name="configure">Configures the options; null for the defaults.</param>
-    /// <exception cref="InvalidOperationException">The singleton is already registered.</exception>
-    /// <remarks>
-    /// Prefer an explicit key. Renaming or moving the class creates a second singleton, and both run while nodes of
-    /// both versions are up.
-    /// </remarks>
-    public static IServiceCollection AddClusterSingleton<[DynamicallyAccessedMembers(Instances.Constructors)] TService>(
-        this IServiceCollection services,
-        Action<ClusterSingletonOptions>? configure = null
-    )
-        where TService : BackgroundService =>
-        Add(services, Options.Options.DefaultName, typeof(TService).FullName!, typeof(TService), configure);
-
     private static IServiceCollection Add(
         IServiceCollection services,
         string cluster,
@@ -141,7 +125,7 @@ public static class ClusterSingletonServiceCollectionExtensions
     {
         ArgumentNullException.ThrowIfNull(services);
         key.ThrowIfDefault();
-        ClusterSingletonOptions options = new();
+        ClusterSingletonOptions options = new() { HasSchedule = schedule is not null };
         configure?.Invoke(options);
         SingletonRegistration registration = new(cluster, key, service, options, schedule);
         OptionErrors.Check($"The singleton {registration}", options.Validate);
@@ -156,20 +140,13 @@ public static class ClusterSingletonServiceCollectionExtensions
                 nameof(configure)
             );
         SingletonRules.CheckKeyIsFree(registration, services);
-        bool isFirst = !services.Any(d =>
-            !d.IsKeyedService && d.ImplementationInstance is SingletonRegistration other && other.Cluster == cluster
-        );
         services.AddSingleton(registration);
-        services.Configure<PaxtorOptions>(cluster, o => o.SingletonChoices.Add(options.ChosenOnLost));
+        services.Configure<PaxtorOptions>(cluster, o =>
+            o.Work.Add(new DeclaredWork(WorkKind.Singleton, key, service, options.ChosenOnLost))
+        );
         services.TryAddScoped<SingletonTenureAccessor>();
         services.TryAddScoped(static s => s.GetRequiredService<SingletonTenureAccessor>().Tenure);
         services.AddSingleton<IHostedService>(s => new SingletonRunner(registration, s));
-        if (isFirst)
-            NodeHealth.AddCheck(services, cluster, "singletons", ["paxtor"], s => new SingletonCheck(
-                cluster,
-                s,
-                BootTimeProvider.Instance
-            ));
         return services;
     }
 }

@@ -1,6 +1,4 @@
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using Microsoft.Extensions.Options;
 using Paxtor.Processes;
 
 namespace Paxtor.Hosting;
@@ -114,27 +112,6 @@ internal sealed class ReadyCheck(PaxtorNode node) : IHealthCheck
 /// <summary>Describes a node for health checks.</summary>
 internal static class NodeHealth
 {
-    /// <summary>Adds one of the checks of a node.</summary>
-    public static void AddCheck(
-        IServiceCollection services,
-        string cluster,
-        string kind,
-        string[] tags,
-        Func<IServiceProvider, IHealthCheck> create
-    ) => services.AddHealthChecks().Add(new HealthCheckRegistration(NameOf(cluster, kind), create, null, tags));
-
-    /// <summary>
-    /// Removes the checks of a node that opts out. Asking before they are added would make <c>MapHealthChecks</c> read
-    /// the node's settings, and throw for an error that belongs to the host's start.
-    /// </summary>
-    public static void RemoveChecks(IServiceProvider services, string cluster)
-    {
-        string[] names = [NameOf(cluster, "live"), NameOf(cluster, "ready"), NameOf(cluster, "singletons")];
-        HealthCheckServiceOptions checks = services.GetRequiredService<IOptions<HealthCheckServiceOptions>>().Value;
-        foreach (HealthCheckRegistration check in checks.Registrations.Where(r => names.Contains(r.Name)).ToArray())
-            checks.Registrations.Remove(check);
-    }
-
     public static IReadOnlyDictionary<string, object> Data(PaxtorNodeStatus status)
     {
         Dictionary<string, object> data = new(StringComparer.Ordinal)
@@ -166,7 +143,4 @@ internal static class NodeHealth
             _ => $"The voter {status.Name} has no contact with the leader, or has not caught up with it.",
         };
     }
-
-    private static string NameOf(string cluster, string kind) =>
-        cluster.Length > 0 ? $"paxtor.{cluster}.{kind}" : $"paxtor.{kind}";
 }

@@ -11,6 +11,11 @@ internal sealed record HostTimeouts(TimeSpan? Startup, TimeSpan? Shutdown)
     /// <summary>A node needs about this long to hand over, however impatient its host is.</summary>
     private static readonly TimeSpan ShortestStop = TimeSpan.FromSeconds(2);
 
+    private static readonly TimeSpan UsualAnswer = TimeSpan.FromSeconds(2);
+
+    /// <summary>How long a start waits for an answer of the cluster, which may have no quorum.</summary>
+    public TimeSpan Answer => Startup is { } limit && limit / 4 < UsualAnswer ? limit / 4 : UsualAnswer;
+
     /// <summary>Reads them by name, since this package refers only to the host's abstractions.</summary>
     public static HostTimeouts Read(IServiceProvider? services)
     {

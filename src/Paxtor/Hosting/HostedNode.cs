@@ -23,9 +23,11 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
     private readonly IHostEnvironment? environment;
     private readonly ILogger log;
     private readonly HostTimeouts timeouts;
-    private readonly CancellationTokenSource hostStarted = new();
+    private readonly IHostApplicationLifetime? lifetime;
+    private readonly WorkGate work = new();
     private readonly CancellationTokenSource finishTimeOver = new();
     private Task? starting;
+    private Exception? failure;
 
     /// <summary>The token of requests that hold up the host's start. None for those before it.</summary>
     private CancellationToken hostStart;
@@ -47,24 +49,28 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
         settings = NodeSettings.Read(options);
         timeouts = HostTimeouts.Read(services);
         // A container without a host would never signal its start.
-        IHostApplicationLifetime? lifetime = services?.GetService<IHostApplicationLifetime>();
+        lifetime = services?.GetService<IHostApplicationLifetime>();
         settings.HasHost = lifetime is not null;
         settings.Options.StopTimeout = timeouts.StopTimeout(options);
         Node = new PaxtorNode(settings, loggers, services) { StartOnRequest = StartEarlyAsync };
         // Tests often remove all hosted services, and NodeLifetime with them.
         lifetime?.ApplicationStarted.UnsafeRegister(_ => OnHostStarted(), null);
-        lifetime?.ApplicationStopping.UnsafeRegister(_ => Node.TopicShutdown.OnHostStopping(timeouts.Shutdown), null);
+        lifetime?.ApplicationStopping.UnsafeRegister(_ => Node.Requests.OnHostStopping(), null);
+        if (services is not null)
+            Node.Requests.Observe(services, loggers);
     }
 
     public PaxtorNode Node { get; }
 
-    /// <summary>Whether the node was added with a name, which is the key of its services.</summary>
-    public bool IsNamed { get; init; }
+    /// <inheritdoc cref="NodeSettings.Application"/>
+    public string Application => settings.Application;
+
+    /// <summary>Whether the node has a voter, and that is not the only one.</summary>
+    public bool VotesWithOthers => settings.IsVoter && settings.Voters.Any(voter => voter.Name != settings.Name);
 
     /// <summary>
-    /// Returns the locks for a service: those of the process for which the service is made, if that process belongs
-    /// here, or else the node's. A process belongs to a named node if it runs on that node, and to the unnamed node if
-    /// its cluster has the same name.
+    /// Returns the locks for a service: those of the process for which the service is made, if that process runs on
+    /// this node, or else the node's.
     /// </summary>
     public ILocks LocksFor(ProcessCell? process) => IsOf(process) ? process.Locks : Node.Early.Locks;
 
@@ -79,8 +85,8 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
     /// <summary>Whether singletons, jobs and supervisors run too.</summary>
     public bool TakesWork => RunsServices && options.TakesWork;
 
-    /// <summary>Signals that the application is ready for work, since all its hosted services have started.</summary>
-    public CancellationToken HostStarted => hostStarted.Token;
+    /// <inheritdoc cref="WorkGate.Opened"/>
+    public CancellationToken WorkBegins => work.Opened;
 
     /// <summary>Signals that the host shuts down, and running work has had its time to finish.</summary>
     public CancellationToken FinishTimeOver => finishTimeOver.Token;
@@ -97,9 +103,34 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
         }
     }
 
+    /// <summary>
+    /// Waits briefly until the cluster has accepted the application's work. If that takes longer, a refusal stops the
+    /// running host instead. A voter does not wait, since the others may start only after it.
+    /// </summary>
+    /// <exception cref="PaxtorConfigurationException">The work belongs to another application.</exception>
+    public async Task AwaitApplicationCheckAsync(CancellationToken cancellationToken)
+    {
+        Task answer = work.Refusal.WaitAsync(VotesWithOthers ? TimeSpan.Zero : timeouts.Answer, cancellationToken);
+        await answer.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!work.Refusal.IsCompleted)
+            _ = StopIfRefusedAsync();
+        else if (await work.Refusal.ConfigureAwait(false) is { } refusal)
+            throw new PaxtorConfigurationException(refusal);
+    }
+
+    /// <summary>Stops the host, and makes its stop throw, so that the process does not exit with code 0.</summary>
+    public void Fail(Exception error)
+    {
+        Interlocked.CompareExchange(ref failure, error, null);
+        lifetime?.StopApplication();
+    }
+
+    /// <summary>Returns the error of <see cref="Fail"/> once, since a host may be stopped twice.</summary>
+    public Exception? TakeFailure() => Interlocked.Exchange(ref failure, null);
+
     public void OnHostStarted()
     {
-        hostStarted.Cancel();
+        work.OnHostStarted();
         Node.SetTakesWork(true);
     }
 
@@ -143,8 +174,9 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
         try
         {
             await Node.StartAsync(cancellationToken).ConfigureAwait(false);
-            if (HostStarted.IsCancellationRequested)
+            if (work.HasHostStarted)
                 Node.SetTakesWork(true);
+            BeginApplicationCheck();
             DevelopmentDefaults.IgnoreInGit(settings.DataDirectory, environment, log);
             DevelopmentPort.Publish(options, Node);
             using CancellationTokenSource patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -183,7 +215,7 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
         // The next answer may predate a database that was created just before a request. The one after that cannot.
         (object? seen, LockRequest[] waiting, LockRequest[] stuck) = (null, [], []);
         TimeSpan interval = TimeSpan.FromSeconds(1);
-        for (; !HostStarted.IsCancellationRequested; await pause.WaitAsync(interval))
+        for (; !work.HasHostStarted; await pause.WaitAsync(interval))
         {
             if (store.Absence is not { } absence || absence == seen)
                 continue;
@@ -199,16 +231,39 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
         }
     }
 
-    private bool IsOf([NotNullWhen(true)] ProcessCell? process)
+    private void BeginApplicationCheck()
     {
-        // Two clusters often have the default name, so the name does not identify a node. Its declarations do, and
-        // unlike Node.Runtime, they exist while the node starts.
-        if (IsNamed)
-            return ReferenceEquals(process?.Runtime.Declarations, settings.Declarations);
-
-        // A request without a key names no cluster, and existing applications rely on getting the actor's locks here.
-        return process?.Runtime.Cluster == settings.Cluster;
+        DeclaredWork[] declared = RunsServices ? ApplicationCheck.WorkOf(settings) : [];
+        NodeRuntime runtime = Node.Started;
+        if (declared.Length == 0)
+            work.OnChecked(refusal: null);
+        else
+            runtime.Loop.Post(r => LoopTasks.Run(r.Loop, CheckApplicationAsync(r, declared)), runtime);
     }
+
+    [OnLoop]
+    private async ValueTask CheckApplicationAsync(NodeRuntime runtime, DeclaredWork[] declared)
+    {
+        if (await new ApplicationCheck(runtime).RunAsync(declared) is not { } refusals)
+            return;
+        string text = SettingErrors.InSection(string.Join(Environment.NewLine, refusals), section);
+        work.OnChecked(refusals.Count == 0 ? null : text);
+    }
+
+    private async Task StopIfRefusedAsync()
+    {
+        if (await work.Refusal.ConfigureAwait(false) is not { } refusal)
+            return;
+        LogRefused(log, refusal);
+        Fail(new PaxtorConfigurationException(refusal));
+    }
+
+    /// <summary>A node's declarations identify it, and unlike its runtime, they exist while it starts.</summary>
+    private bool IsOf([NotNullWhen(true)] ProcessCell? process) =>
+        ReferenceEquals(process?.Runtime.Declarations, settings.Declarations);
+
+    [LoggerMessage(EventId = 240, Level = LogLevel.Critical, Message = "{Refusal} The host is shutting down.")]
+    private static partial void LogRefused(ILogger log, string refusal);
 
     [LoggerMessage(
         EventId = 206,

@@ -10,15 +10,9 @@ namespace Paxtor.Hosting;
 /// <param name="name">The local name of the supervisor.</param>
 /// <param name="make">Makes the description of the supervisor.</param>
 /// <param name="node">The node.</param>
-/// <param name="lifetime">The lifetime of the host. Null when there is none.</param>
 /// <param name="log">The log.</param>
-internal sealed partial class HostedSupervisor(
-    string name,
-    Func<ProcessSpec> make,
-    HostedNode node,
-    IHostApplicationLifetime? lifetime,
-    ILogger log
-) : IHostedService
+internal sealed partial class HostedSupervisor(string name, Func<ProcessSpec> make, HostedNode node, ILogger log)
+    : IHostedService
 {
     private readonly IProcesses processes = node.ProcessesFor(null);
     private Pid pid;
@@ -60,7 +54,9 @@ internal sealed partial class HostedSupervisor(
         if (stopping || reason.Kind == ExitKind.Normal)
             return;
         LogGaveUp(log, name, reason);
-        lifetime?.StopApplication();
+        node.Fail(
+            new InvalidOperationException($"The supervisor '{name}' exited ({reason}), so the host has stopped.")
+        );
     }
 
     [LoggerMessage(

@@ -20,7 +20,8 @@ internal sealed class NodeLifetime(HostedNode hosted) : IHostedLifecycleService
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        await hosted.Node.StartAsync(cancellationToken).ConfigureAwait(false);
+        await hosted.StartAsync(cancellationToken).ConfigureAwait(false);
+        await hosted.AwaitApplicationCheckAsync(cancellationToken).ConfigureAwait(false);
         if (!hasLifecycle)
             hosted.OnHostStarted();
     }
@@ -37,7 +38,9 @@ internal sealed class NodeLifetime(HostedNode hosted) : IHostedLifecycleService
         return Task.CompletedTask;
     }
 
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    /// <summary>The host stops its other services all the same, and throws when they have stopped.</summary>
+    public Task StopAsync(CancellationToken cancellationToken) =>
+        hosted.TakeFailure() is { } failure ? Task.FromException(failure) : Task.CompletedTask;
 
     public Task StoppedAsync(CancellationToken cancellationToken) => hosted.StopAsync(cancellationToken);
 }

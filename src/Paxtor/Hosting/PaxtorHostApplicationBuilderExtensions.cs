@@ -28,9 +28,7 @@ public static class PaxtorHostApplicationBuilderExtensions
     /// <para>The node starts before the application's hosted services, without waiting for a quorum, and stops after
     /// them. A lock request or actor call before host startup starts it early, and the request's timeout begins after
     /// that start. Singletons, jobs, reminders and other nodes' new actors wait until the host has started.</para>
-    /// <para>Two health checks report the node's role, leader and revision. <c>paxtor.live</c> (tag <c>live</c>) is
-    /// unhealthy when the node has failed and needs a restart. <c>paxtor.ready</c> (tag <c>ready</c>) requires a quorum
-    /// and a session; never use it as a liveness probe. See <see cref="PaxtorOptions.HealthChecks"/>.</para>
+    /// <para>For the node's health checks, call <see cref="PaxtorHealthChecksBuilderExtensions.AddPaxtor"/>.</para>
     /// <para>If the application starves the thread pool, the node keeps its session, locks and vote, and still
     /// completes a blocked lock request. Code after an <c>await</c>, actors, singletons, and the node's startup and
     /// shutdown need the pool. So do connections between nodes on Windows, where starvation for longer than the TTL
@@ -65,8 +63,8 @@ public static class PaxtorHostApplicationBuilderExtensions
     /// The name is reserved for a setting, or is not a valid cluster name.
     /// </exception>
     /// <remarks>
-    /// See <see cref="AddPaxtor{TBuilder}(TBuilder, Action{PaxtorOptions})"/>. The health checks are
-    /// <c>paxtor.name.live</c> and <c>paxtor.name.ready</c>.
+    /// See <see cref="AddPaxtor{TBuilder}(TBuilder, Action{PaxtorOptions})"/>. The node's own actors, singletons and job
+    /// handlers get its services without a key.
     /// </remarks>
     public static TBuilder AddPaxtor<TBuilder>(
         this TBuilder builder,

@@ -7,7 +7,6 @@ using Microsoft.Extensions.Options;
 using Paxtor;
 using Paxtor.Hosting;
 using Paxtor.Node;
-using Paxtor.Processes;
 using Paxtor.Transport;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -47,26 +46,16 @@ public static class PaxtorServiceCollectionExtensions
         return AddFrom(services, Options.Options.DefaultName, configuration, configure);
     }
 
-    /// <summary>Adds a Paxtor node that is configured in code, on top of the section <c>Paxtor</c>.</summary>
+    /// <summary>Adds a Paxtor node with the settings of the application's configuration, and of code.</summary>
     /// <param name="services">The service collection.</param>
     /// <param name="configure">
-    /// Overrides the options read from the application's configuration. If that has settings for the node, the
-    /// callback runs twice: first without them.
+    /// Overrides the options read from the section <c>Paxtor</c> and from <c>ConnectionStrings:paxtor</c>.
     /// </param>
-    /// <remarks>
-    /// <para>If the callback selects the voters or the engine, the node takes its deployment from code alone:
-    /// <c>Quorum</c>, <c>Cluster</c>, <c>Name</c>, <c>DataDirectory</c>, <c>Durability</c>, <c>Found</c>,
-    /// <c>Listen</c>, <c>Advertise</c>, the credentials, the engine's section and the connection string. A warning
-    /// names those that the configuration sets differently. Pass the configuration to read them too.</para>
-    /// <para>With <c>services.UsePaxtorPostgreSql()</c> or <c>services.UsePaxtorEtcd()</c>, the node reads all of its
-    /// settings.</para>
-    /// </remarks>
     public static IServiceCollection AddPaxtor(this IServiceCollection services, Action<PaxtorOptions> configure)
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(configure);
-        services.TryAddTransient<IOptionsFactory<PaxtorOptions>>(static s => new ImplicitSection(s));
-        return Add(services, Options.Options.DefaultName, PaxtorOptions.SectionName, configure);
+        return AddFromServices(services, Options.Options.DefaultName, configure);
     }
 
     /// <summary>Adds a named node, for an application that joins several clusters.</summary>
@@ -150,9 +139,14 @@ public static class PaxtorServiceCollectionExtensions
         Action<PaxtorOptions>? configure
     )
     {
-        AddBinding(services, name, s => ApplicationConfiguration.SectionOf(s, name));
+        // Reading the section again would undo what an earlier call has set.
+        if (!HasNode(services, name))
+            AddBinding(services, name, s => ApplicationConfiguration.SectionOf(s, name));
         return Add(services, name, ApplicationConfiguration.PathOf(name), configure);
     }
+
+    private static bool HasNode(IServiceCollection services, string name) =>
+        services.Any(d => d.ServiceType == typeof(HostedNode) && Equals(d.ServiceKey, NodeLookup.KeyOf(name)));
 
     private static void AddBinding(
         IServiceCollection services,
@@ -174,10 +168,10 @@ public static class PaxtorServiceCollectionExtensions
     {
         if (configure is not null)
             services.Configure(name, configure);
-        string? key = NodeLookup.KeyOf(name);
-        if (services.Any(d => d.ServiceType == typeof(HostedNode) && Equals(d.ServiceKey, key)))
+        if (HasNode(services, name))
             return services;
 
+        string? key = NodeLookup.KeyOf(name);
         NodeNeed.RemovePlaceholders(services, name);
         NodeRegistration node = new(name, section);
         services.AddSingleton(node);
@@ -192,28 +186,16 @@ public static class PaxtorServiceCollectionExtensions
         services.AddKeyedSingleton(key, (s, _) =>
         {
             PaxtorOptions options = s.GetRequiredService<IOptionsMonitor<PaxtorOptions>>().Get(name);
-            if (!options.HealthChecks)
-                NodeHealth.RemoveChecks(s, name);
             ILoggerFactory loggers = s.GetService<ILoggerFactory>() ?? NullLoggerFactory.Instance;
-            return new HostedNode(options, section, s.GetService<IHostEnvironment>(), loggers, s)
-            {
-                IsNamed = key is not null,
-            };
+            return new HostedNode(options, section, s.GetService<IHostEnvironment>(), loggers, s);
         });
         services.AddSingleton<IHostedService>(s => new NodeLifetime(Hosted(s)));
         RegistrationCheck.Add(services);
-        ScopeProcess.AddTo(services);
         services.AddKeyedSingleton(key, (s, _) => Hosted(s).Node);
-        services.AddKeyedTransient(key, (s, _) => Hosted(s).LocksFor(ScopeProcess.Find(s)));
-        services.AddKeyedTransient(key, (s, _) => Hosted(s).ProcessesFor(ScopeProcess.Find(s)));
-        services.AddKeyedSingleton(key, (s, _) => Hosted(s).Names);
-        services.AddKeyedSingleton(key, (s, _) => Hosted(s).Node.Jobs);
-
-        NodeHealth.AddCheck(services, name, "live", ["live", "paxtor"], s => new LiveCheck(
-            Hosted(s).Node,
-            s.GetService<IHostEnvironment>()?.IsProduction() == true
-        ));
-        NodeHealth.AddCheck(services, name, "ready", ["ready", "paxtor"], s => new ReadyCheck(Hosted(s).Node));
+        NodeLookup.AddService(services, name, static (hosted, actor) => hosted.LocksFor(actor));
+        NodeLookup.AddService(services, name, static (hosted, actor) => hosted.ProcessesFor(actor));
+        NodeLookup.AddService(services, name, static (hosted, _) => hosted.Names);
+        NodeLookup.AddService(services, name, static (hosted, _) => hosted.Node.Jobs);
         return services;
 
         HostSettings Settings(IServiceProvider provider) =>

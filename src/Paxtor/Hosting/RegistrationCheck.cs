@@ -4,13 +4,13 @@ using Paxtor.Node;
 
 namespace Paxtor.Hosting;
 
-/// <summary>Stops the start of a host that has registrations which no node would use.</summary>
+/// <summary>Stops the start of a host whose registrations do not fit its nodes.</summary>
 internal sealed class RegistrationCheck(IServiceCollection registered, IServiceProvider services) : IHostedService
 {
     public static IServiceCollection Add(IServiceCollection services) =>
         services.AddHostedService(s => new RegistrationCheck(services, s));
 
-    /// <exception cref="PaxtorConfigurationException">There are some. The message lists them all.</exception>
+    /// <exception cref="PaxtorConfigurationException">The message lists all problems.</exception>
     public Task StartAsync(CancellationToken cancellationToken)
     {
         // Applications omit registrations while a tool generates their OpenAPI document.
@@ -21,6 +21,7 @@ internal sealed class RegistrationCheck(IServiceCollection registered, IServiceP
         [
             .. services.GetServices<NodeNeed>().Where(need => !need.IsMetBy(clusters)).Select(static n => n.Problem),
             .. UnusedCallFilters.Explain(registered, services, clusters),
+            .. NodeChecks.FindUncheckedVoters(registered, services),
         ];
         if (problems.Length > 0)
             throw new PaxtorConfigurationException(string.Join(Environment.NewLine, problems.Distinct()));

@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Paxtor.Foundation.Boundary;
+using Paxtor.Processes;
 using Paxtor.State;
 
 namespace Paxtor.Hosting;
@@ -63,6 +64,7 @@ internal sealed class ServiceTenure(
             AsyncServiceScope scope = scopes.CreateAsyncScope();
             await using (scope.ConfigureAwait(false))
             {
+                ScopeOwner.Set(scope.ServiceProvider, registration.Cluster);
                 scope.ServiceProvider.GetRequiredService<SingletonTenureAccessor>().Tenure = tenure;
                 object service = ActivatorUtilities.CreateInstance(
                     scope.ServiceProvider,

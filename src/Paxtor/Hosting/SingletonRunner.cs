@@ -75,9 +75,8 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
             CheckState(state.GenericTypeArguments[0]);
         LockService service = Node.LockService!;
         service.Check(registration.Key, null);
-        string? application = services.GetService<IHostEnvironment>()?.ApplicationName;
         SingletonMetrics.Publish(registration);
-        hosted.HostStarted.UnsafeRegister(_ => service.Loop.Post(s => Elect(s, application), service), null);
+        hosted.WorkBegins.UnsafeRegister(_ => service.Loop.Post(Elect, service), null);
     }
 
     public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -122,7 +121,7 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
     }
 
     /// <summary>On the loop.</summary>
-    private void Elect(LockService service, string? application)
+    private void Elect(LockService service)
     {
         SingletonElector begun = new(service, registration, work, log) { Starvation = Node.Starvation };
         lock (gate)
@@ -132,7 +131,6 @@ internal sealed class SingletonRunner : IHostedLifecycleService, IAsyncDisposabl
             elector = begun;
         }
 
-        service.Singletons.Add(registration.Key, application, registration.Service);
         // An exception here is an error in Paxtor, and ends the node.
         LoopTasks.Run(service.Loop, RunElectorAsync(begun));
     }

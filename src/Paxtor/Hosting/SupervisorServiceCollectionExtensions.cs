@@ -14,8 +14,8 @@ public static class SupervisorServiceCollectionExtensions
     /// <summary>Adds a supervisor that runs on this node, under a local name, for the lifetime of the host.</summary>
     /// <remarks>
     /// Supervisors start in registration order, and stop with their children in reverse order before the node does. If
-    /// one fails to start, so does the host. If one exceeds its restart limit, the host stops. They do not start on
-    /// a node whose <see cref="PaxtorOptions.TakesWork"/> is false.
+    /// one fails to start, so does the host. If one exceeds its restart limit, the host stops and throws, as after
+    /// a failed background service. They do not start on a node whose <see cref="PaxtorOptions.TakesWork"/> is false.
     /// </remarks>
     /// <param name="services">The service collection.</param>
     /// <param name="name">The local name of the supervisor.</param>
@@ -67,7 +67,6 @@ public static class SupervisorServiceCollectionExtensions
             name,
             make,
             s.FindNode(cluster ?? "") ?? throw new NodeNeed(nameof(AddSupervisor), cluster).Error(),
-            s.GetService<IHostApplicationLifetime>(),
             GuardedLoggerFactory.Of(s.GetService<ILoggerFactory>()).CreateLogger("Paxtor.Processes")
         ));
 }

@@ -289,8 +289,6 @@ internal abstract class LockAcquisition(LockService service, LockOwnerState? own
 
         if (calls is null && requests.Exists(static r => r.Call is not null))
             calls = new LockCallRecorder(this);
-        if (IsStandby)
-            LoopTasks.Run(Loop, Service.Singletons.CheckAsync(this));
     }
 
     /// <summary>Called before the queue is read again, or entered again.</summary>
@@ -307,7 +305,6 @@ internal abstract class LockAcquisition(LockService service, LockOwnerState? own
         {
             Mode = Mode,
             IsStandby = IsStandby,
-            Singleton = IsStandby ? Service.Singletons.LabelOf(Key) : null,
             CallerPids = calls?.Call?.CallerPids,
             Call = calls?.Call?.FindName(),
         };

@@ -87,8 +87,6 @@ internal sealed class LockService
 
     public ILogger Log { get; }
 
-    public SingletonRivals Singletons => field ??= new(this);
-
     /// <summary>The requests that have no answer yet.</summary>
     public LockRequest[] Unanswered =>
         [.. acquisitions.Where(static a => a.IsPending).SelectMany(static a => a.Requests)];

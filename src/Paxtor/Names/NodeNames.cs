@@ -27,7 +27,7 @@ internal sealed class NodeNames : INames
     public Func<CancellationToken, Task>? Start { get; init; }
 
     /// <summary>Null in the simulator, whose nodes have no host.</summary>
-    public TopicShutdown? Shutdown { get; set; }
+    public WebRequests? Requests { get; set; }
 
     public TemporaryRegistry Temporary { get; }
 

@@ -68,10 +68,7 @@ internal sealed partial class EmbeddedEngine(
             return new EmbeddedEngine(settings, null, failure, loggers);
         VoterMemory? memory = settings.DataDirectory is null
             ? null
-            : new VoterMemory(
-                settings.Options.HeapLimitBytes ?? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,
-                loggers.CreateLogger("Paxtor.Quorum")
-            );
+            : new VoterMemory(HeapLimitOf(settings), loggers.CreateLogger("Paxtor.Quorum"));
         memory?.ReportLimit(); // Before the recovery, which may already need more.
         try
         {
@@ -131,6 +128,9 @@ internal sealed partial class EmbeddedEngine(
             );
         }
     }
+
+    private static long HeapLimitOf(NodeSettings settings) =>
+        settings.Options.HeapLimitBytes ?? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
 
     /// <summary>Refuses the only voter of a cluster if it may not found one. It would wait for ever.</summary>
     private static void RequireFounder(NodeSettings settings, StoredIdentity identity)
@@ -346,6 +346,7 @@ internal sealed partial class EmbeddedEngine(
             ElectionTimeout = settings.Options.ElectionTimeout,
             SnapshotEntries = settings.Options.SnapshotEntries,
             Limits = limits,
+            HeapBytes = HeapLimitOf(settings),
             Access = new StoreAccess(limits),
             AuditLog = auditLog,
             Key = opened.Key,

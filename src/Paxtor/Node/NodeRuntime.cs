@@ -209,6 +209,7 @@ internal sealed partial class NodeRuntime
                 StoreId = () => Engine.StoreId,
                 CopiesMessages = settings.CopiesLocalMessages,
                 Services = application,
+                ServiceKey = settings.Options.Sources.Name,
                 Filters = filters,
                 Loggers = loggers,
             }
@@ -251,6 +252,8 @@ internal sealed partial class NodeRuntime
         // Without a longer lease, a pause is harmless only while no other voter can let the lease expire.
         if (settings.Pauses.Allowance == TimeSpan.Zero)
             Loop.AtEndOfTurn(() => clock.SkipsPauses = Engine.IsAlone);
+        else
+            PausingMembers.StopIfShared(clock, Services.Sessions, Log);
     }
 
     private void Connect()
@@ -299,7 +302,10 @@ internal sealed partial class NodeRuntime
         Engine.Start(endpoint ?? "");
         if (settings.HasHost)
             Names.SetTakesWork(false);
+        Services.Sessions.Record = Services.Sessions.Record with { Application = settings.Application };
         Services.Start(endpoint ?? "");
+        SlowHandlerWatch watch = new(Processes, Loop, Services.Sessions);
+        After(SlowHandlerWatch.Interval, watch.OnTimer);
         if (Services.Gate is not null && Services.Sessions.Record.Classes.Count > 0)
             Predecessors = new Predecessors(Loop, Services, settings.Name);
         if (Network is TcpNetwork)

@@ -69,6 +69,7 @@ internal sealed class NodeServices
         )
         {
             Cluster = options.Cluster,
+            ServiceKey = options.ServiceKey,
             StoreId = options.StoreId,
             CopiesMessages = options.CopiesMessages,
             Filters = options.Filters,
@@ -234,6 +235,9 @@ internal sealed record NodeServicesOptions
 
     /// <summary>The application's services. Null when it has none.</summary>
     public IServiceProvider? Services { get; init; }
+
+    /// <inheritdoc cref="ProcessRuntime.ServiceKey"/>
+    public string ServiceKey { get; init; } = "";
 
     /// <summary>See <see cref="ProcessRuntime.Filters"/>.</summary>
     public CallFilters? Filters { get; init; }

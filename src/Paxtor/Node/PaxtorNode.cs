@@ -69,11 +69,10 @@ public sealed class PaxtorNode : IAsyncDisposable
         this.settings = settings;
         this.loggers = GuardedLoggerFactory.Of(loggers);
         deferredProcesses = new DeferredProcesses(AwaitStartAsync, settings.Cluster, settings.Name);
-        TopicShutdown = new TopicShutdown(this.loggers.CreateLogger("Paxtor.Names"));
         deferredNames = new NodeNames(settings.Declarations, deferredProcesses)
         {
             Start = AwaitStartAsync,
-            Shutdown = TopicShutdown,
+            Requests = Requests,
         };
         deferredLocks = new DeferredLocks(AwaitStartAsync);
         Admin = new ClusterAdmin(this, settings, () => Started, this.loggers.CreateLogger("Paxtor.Audit"));
@@ -117,7 +116,7 @@ public sealed class PaxtorNode : IAsyncDisposable
     /// <summary>Starts a node as its host would, for a request that comes first.</summary>
     internal Func<Task>? StartOnRequest { get; init; }
 
-    internal TopicShutdown TopicShutdown { get; }
+    internal WebRequests Requests { get; } = new();
 
     /// <summary>The commands of operators.</summary>
     internal ClusterAdmin Admin { get; }
@@ -355,7 +354,7 @@ public sealed class PaxtorNode : IAsyncDisposable
             begun = starting;
         }
 
-        TopicShutdown.OnNodeStopping();
+        Requests.Dispose();
         if (begun is null)
         {
             if (first)
@@ -447,7 +446,7 @@ public sealed class PaxtorNode : IAsyncDisposable
         {
             NodeRuntime started = new(settings, loggers);
             await started.StartAsync(services, cancellationToken).ConfigureAwait(false);
-            started.Names.Public.Shutdown = TopicShutdown;
+            started.Names.Public.Requests = started.Processes.Requests = Requests;
             Volatile.Write(ref runtime, started);
             deferredLocks.Begin(started.Services.Locks);
             deferredProcesses.Begin(started.Processes);

@@ -26,11 +26,6 @@ internal static partial class StartChecks
 
         CheckServices(settings, services, logger);
         CheckDbContexts(settings, logger);
-        bool isDevelopment = settings.Options.IsDevelopment ?? PauseSetting.IsDevelopmentProcess();
-        if (!isDevelopment && OnLostSetting.IsUndecided(settings.Options, settings.Declarations))
-            LogOnLost(logger);
-        if (settings.Options.OnLost == OnLost.Fence && OnLostSetting.MayTerminate(settings.Options))
-            LogOnLostOverridden(logger);
     }
 
     /// <summary>
@@ -113,23 +108,6 @@ internal static partial class StartChecks
         Message = "The node {Node} is starting with the engine {Engine}, from {Source}."
     )]
     private static partial void LogEngine(ILogger logger, string node, string engine, string source);
-
-    [LoggerMessage(
-        EventId = 235,
-        Level = LogLevel.Information,
-        Message = "Paxtor:OnLost is not set, so this process is terminated if an actor, singleton or scheduled job "
-            + "keeps running after an outage has cost the node its session. Set it to Fence to keep the process alive "
-            + "and rely on fencing tokens, as queued jobs always do, or to FailFast to confirm this default."
-    )]
-    private static partial void LogOnLost(ILogger logger);
-
-    [LoggerMessage(
-        EventId = 236,
-        Level = LogLevel.Information,
-        Message = "Paxtor:OnLost is Fence, but an actor class or singleton sets OnLost to FailFast, so it can still "
-            + "terminate this process. Binding its options with Bind sets that too, unless the section says Fence."
-    )]
-    private static partial void LogOnLostOverridden(ILogger logger);
 
     [LoggerMessage(
         EventId = 237,

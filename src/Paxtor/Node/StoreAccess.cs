@@ -110,7 +110,8 @@ internal sealed class StoreAccess(StoreLimits limits) : IStoreAccess
     private static string? Describe(OperationView operation) =>
         operation.Kind switch
         {
-            OperationKind.Put when operation.Range.Start.SequenceEqual(WellKnownKeys.TokenBase.Span) =>
+            // Only a raise does this. The first base of a new store is nobody's decision.
+            OperationKind.Delete when operation.Range.Start.SequenceEqual(WellKnownKeys.Sessions.Span) =>
                 "raised the token base, which revoked all sessions",
             OperationKind.Delete when operation.Range.Start.StartsWith(SpecPrefix) =>
                 $"removed the permanent actor {NameKeys.Read(StoreKey.Copy(operation.Range.Start)).Name}",
@@ -169,6 +170,7 @@ internal sealed class StoreAccess(StoreLimits limits) : IStoreAccess
         StateKeys.ReadName(key, StateKeys.Names)
         ?? StateKeys.ReadName(key, StateKeys.Singletons)
         ?? StateKeys.ReadWake(key)
+        ?? WorkOwner.ReadKey(key)
         ?? (
             key.Span.StartsWith(StateKeys.Stores.Span)
                 ? Encoding.UTF8.GetString(key.Span[StateKeys.Stores.Length..])

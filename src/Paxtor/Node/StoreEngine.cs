@@ -51,9 +51,6 @@ public abstract class StoreEngine
     /// <summary>The addresses of the engine's servers and their source, for the log. Null if it has none.</summary>
     internal virtual SettingOrigin? ReadServers() => null;
 
-    /// <summary>Whether the engine would read its section of the configuration, but was not given it.</summary>
-    internal virtual bool LacksSection => false;
-
     /// <summary>The setting that names the engine's servers, for advice.</summary>
     internal virtual string ServersSetting => Setting;
 
@@ -68,6 +65,9 @@ public abstract class StoreEngine
 
     /// <summary>Returns the shared servers that do not answer the store, as <c>OwnSockets</c> names them.</summary>
     internal virtual string[] ReadSilentPeers(ICoordinationStore store) => [];
+
+    /// <summary>Whether the revisions of a new store begin above those of all earlier stores.</summary>
+    internal virtual bool HasClockRevisions => false;
 
     /// <summary>Whether selecting another engine too is an error. Otherwise the later choice counts.</summary>
     internal virtual bool IsExclusive => false;

@@ -5,31 +5,12 @@ using Paxtor.Quorum.Voter;
 namespace Paxtor.Node;
 
 /// <summary>
-/// Warns before the store outgrows the heap of a voter. Checked on the loop; its properties are thread-safe.
+/// Warns before the store fills what a voter's heap holds. Checked on the loop; its properties are thread-safe.
 /// </summary>
-/// <remarks>
-/// It estimates from the size of the store. The heap in use would warn too late: it is small until the voter takes a
-/// snapshot, restarts or installs one, and all voters reach that point at about the same time.
-/// </remarks>
 /// <param name="limitBytes">The limit of the GC heap, which the voter shares with its application.</param>
 /// <param name="logger">The log.</param>
 internal sealed partial class VoterMemory(long limitBytes, ILogger logger)
 {
-    /// <summary>For the log segments that a restart reads, the watch history, and requests in flight.</summary>
-    private const long BaseBytes = 256 << 20;
-
-    /// <summary>
-    /// A voter that installs a snapshot holds its old store, a log of up to the same size, the snapshot and the new
-    /// store.
-    /// </summary>
-    private const int Copies = 4;
-
-    /// <summary>The least that a key counts as, since the objects of a very small entry outweigh its data.</summary>
-    private const int MinKeyBytes = 160;
-
-    /// <summary>A smaller store is never reported, so that a cluster with only locks stays healthy.</summary>
-    private const long SmallStoreBytes = 16 << 20;
-
     private const long FullStoreBytes = QuorumVoterOptions.DefaultStoreBytesMax;
 
     private long storedBytes;
@@ -39,42 +20,46 @@ internal sealed partial class VoterMemory(long limitBytes, ILogger logger)
     public long LimitBytes => limitBytes;
 
     /// <summary>The heap that the voter can need for the current store.</summary>
-    public long NeededBytes => NeededFor(Volatile.Read(ref countedBytes));
+    public long NeededBytes => MemoryCapacity.HeapFor(Volatile.Read(ref countedBytes));
 
     public bool IsLow => isLow;
 
     /// <summary>Sentences about the problem and its remedy; null while the heap is large enough.</summary>
     public string? Problem => isLow ? Describe() : null;
 
-    private bool HoldsFullStore => limitBytes >= NeededFor(FullStoreBytes);
+    /// <summary>The size of the store up to which states grow.</summary>
+    private long StatesBytes => Math.Min(MemoryCapacity.StoreFor(limitBytes), FullStoreBytes / 2);
+
+    private bool HoldsFullStore => limitBytes >= MemoryCapacity.HeapFor(FullStoreBytes);
 
     /// <summary>Logs a heap that is too small for a full store. That is no warning: most stores stay small.</summary>
     public void ReportLimit()
     {
         if (!HoldsFullStore)
-            LogSmallHeap(logger, limitBytes >> 20, Remedy());
+            LogSmallHeap(logger, limitBytes >> 20, StatesBytes >> 20, Remedy());
     }
 
     /// <summary>Takes the current size of the store, and logs when the problem begins or ends.</summary>
     public void Check(long storeBytes, long keys)
     {
         Volatile.Write(ref storedBytes, storeBytes);
-        Volatile.Write(ref countedBytes, Math.Max(storeBytes, keys * MinKeyBytes));
+        Volatile.Write(ref countedBytes, MemoryCapacity.CountedBytes(storeBytes, keys));
         // The warning ends only below its start, so a store near that size does not fill the log.
         long size = isLow ? countedBytes / 8 * 9 : countedBytes;
         bool wasLow = isLow;
-        isLow = !HoldsFullStore && size >= SmallStoreBytes && NeededFor(size) > limitBytes / 5 * 4;
+        isLow =
+            !HoldsFullStore
+            && size >= MemoryCapacity.SmallStoreBytes / 5 * 4
+            && MemoryCapacity.HeapFor(size) > limitBytes / 5 * 4;
         if (isLow && !wasLow)
             LogLow(logger, Describe());
         else if (wasLow && !isLow)
             LogEnough(logger);
     }
 
-    private static long NeededFor(long storeBytes) => BaseBytes + (Copies * storeBytes);
-
     private static string Remedy()
     {
-        long heap = NeededFor(FullStoreBytes);
+        long heap = MemoryCapacity.HeapFor(FullStoreBytes);
         long container = heap / 3 * 4; // .NET gives the heap 75% of a container's limit.
         return string.Create(
             CultureInfo.InvariantCulture,
@@ -86,18 +71,18 @@ internal sealed partial class VoterMemory(long limitBytes, ILogger logger)
     private string Describe() =>
         string.Create(
             CultureInfo.InvariantCulture,
-            $"This voter can run out of memory: the store holds {Volatile.Read(ref storedBytes) >> 20} MiB, which "
-                + $"can need a heap of {NeededBytes >> 20} MiB, and the limit is {limitBytes >> 20} MiB. Give the "
+            $"This voter is short of memory: the store holds {Volatile.Read(ref storedBytes) >> 20} MiB, and with a "
+                + $"heap limit of {limitBytes >> 20} MiB, states can grow only up to {StatesBytes >> 20} MiB. Give the "
                 + $"voter more memory, or delete states or queued jobs. {Remedy()}"
         );
 
     [LoggerMessage(
         EventId = 280,
         Level = LogLevel.Information,
-        Message = "This voter's memory, with a heap limit of {LimitMiB} MiB, will not hold a full store. It warns when "
-            + "the store grows too large. {Remedy}"
+        Message = "This voter's memory, with a heap limit of {LimitMiB} MiB, will not hold a full store. States can "
+            + "grow up to {StatesMiB} MiB. {Remedy}"
     )]
-    private static partial void LogSmallHeap(ILogger logger, long limitMiB, string remedy);
+    private static partial void LogSmallHeap(ILogger logger, long limitMiB, long statesMiB, string remedy);
 
     [LoggerMessage(EventId = 281, Level = LogLevel.Warning, Message = "{Problem}")]
     private static partial void LogLow(ILogger logger, string problem);

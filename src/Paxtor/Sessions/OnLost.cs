@@ -4,15 +4,15 @@ namespace Paxtor;
 public enum OnLost
 {
     /// <summary>
-    /// Only cancels <see cref="LockHandle.Lost"/>, and relies on the resource to reject the stale fencing token. This
-    /// is the default for locks.
+    /// Only cancels <see cref="LockHandle.Lost"/>, and relies on the resource to reject the stale fencing token. It is
+    /// for code that passes that token with each write, and is the default for locks.
     /// </summary>
     Fence,
 
     /// <summary>
     /// Also terminates the process if the owner does not stop in time, so that it never overlaps with its successor
-    /// unless the process was paused. This is the default for singletons and virtual actors, unless
-    /// <see cref="PaxtorOptions.OnLost"/> changes it. It is not available for the jobs of a queue.
+    /// unless the process was paused. This is the default for singletons, virtual actors, and queued jobs that have a
+    /// key or recur, unless <see cref="PaxtorOptions.OnLost"/> changes it.
     /// </summary>
     /// <remarks>
     /// <para>After <see cref="LockHandle.Lost"/> is cancelled, the owner has <see cref="PaxtorOptions.SessionGrace"/>

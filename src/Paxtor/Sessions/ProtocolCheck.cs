@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
-using Paxtor.Foundation.Wire;
 using Paxtor.Loop;
 using Paxtor.Store;
 using Paxtor.Transport;
@@ -63,7 +62,7 @@ internal sealed class ProtocolCheck(ICoordinationStore store, string node, LoopA
         bool IsRefused(KeyValue item) =>
             item.CreateRevision < revision
             && !item.Lease.IsNone
-            && Read(item) is { } record
+            && SessionRecord.TryDecode(item) is { } record
             && !NodeProtocol.Accepts(record.Protocol);
     }
 
@@ -74,7 +73,7 @@ internal sealed class ProtocolCheck(ICoordinationStore store, string node, LoopA
     /// <param name="isWanted">Asked before each pause.</param>
     public async ValueTask WaitAsync(KeyValue other, TimeSpan patience, Action<string> onAlive, Func<bool> isWanted)
     {
-        SessionRecord record = Read(other)!;
+        SessionRecord record = SessionRecord.TryDecode(other)!;
         string reason =
             $"This node cannot join the cluster: {NodeProtocol.Mismatch(record.Node, record.Protocol, node)}. "
             + $"{NodeProtocol.Remedy}. This node joins when the session {other.Lease} has ended.";
@@ -97,17 +96,5 @@ internal sealed class ProtocolCheck(ICoordinationStore store, string node, LoopA
         }
 
         problem = null;
-    }
-
-    private static SessionRecord? Read(KeyValue item)
-    {
-        try
-        {
-            return SessionRecord.Decode(item.Value.Span);
-        }
-        catch (WireFormatException)
-        {
-            return null; // another program wrote it, which the member list reports
-        }
     }
 }

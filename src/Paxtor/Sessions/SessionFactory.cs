@@ -31,10 +31,12 @@ internal sealed class SessionFactory(
     private readonly EventLoop loop = store.Loop;
 
     /// <summary>The voters grant only operators a lease of over an hour, so the crash delay adds none beyond.</summary>
-    private readonly TimeSpan extension =
+    private readonly TimeSpan delays =
         new TimeSpan(Math.Min(options.LeaseExtension.Ticks, TimeSpan.TicksPerHour - options.TimeToLive.Ticks))
-        + options.Grace
-        + options.PauseAllowance;
+        + options.Grace;
+
+    private TimeSpan pauseAllowance = options.PauseAllowance;
+    private bool hasCheckedTokenBase = !options.SetsFirstTokenBase;
 
     /// <summary>The sessions to read with a new one. 1 once they may have been too large for one response.</summary>
     private int firstKeys = ProtocolCheck.FirstKeys;
@@ -45,6 +47,12 @@ internal sealed class SessionFactory(
 
     /// <summary>Called when <see cref="Denial"/> has been set.</summary>
     public Action? OnDenied { get; set; }
+
+    /// <summary>Called with the name of a node for which this one has given up its allowance for pauses.</summary>
+    public Action<string>? OnShared { get; set; }
+
+    /// <summary>How much longer than the session its lease lives.</summary>
+    private TimeSpan Extension => delays + pauseAllowance;
 
     /// <summary>Ends the attempts.</summary>
     public void Close() => closed = true;
@@ -61,6 +69,8 @@ internal sealed class SessionFactory(
             try
             {
                 if (await GrantAsync(lease) is not { } grant)
+                    continue;
+                if (!hasCheckedTokenBase && !await TryBeginTokensAsync())
                     continue;
                 if (await RegisterAsync(lease, grant.SentAt, grant.TimeToLive) is not { } session)
                     continue;
@@ -86,13 +96,32 @@ internal sealed class SessionFactory(
         OnDenied?.Invoke();
     }
 
+    /// <returns>False if the store has not answered.</returns>
+    private async ValueTask<bool> TryBeginTokensAsync()
+    {
+        try
+        {
+            await TokenState.BeginAsync(store);
+        }
+        catch (PermissionDeniedException e)
+        {
+            SessionLogMessages.NoFirstTokenBase(log, e.Message);
+        }
+        catch (StoreException e) when (e is NoQuorumException or OutcomeUnknownException)
+        {
+            return false;
+        }
+
+        return hasCheckedTokenBase = true;
+    }
+
     /// <summary>Requests a lease. Null when another id must be tried.</summary>
     private async ValueTask<(long SentAt, TimeSpan TimeToLive)?> GrantAsync(LeaseId lease)
     {
         RetryBackoff backoff = new(loop.Random);
         long sentAt = loop.Time.GetTimestamp();
         long retryUntil = long.MaxValue;
-        TimeSpan timeToLive = options.TimeToLive + extension;
+        TimeSpan timeToLive = options.TimeToLive + Extension;
         bool maybeGranted = false;
         while (!closed)
         {
@@ -129,7 +158,7 @@ internal sealed class SessionFactory(
     {
         byte[] value = encode();
         StoreKey key = SessionRecord.KeyOf(lease);
-        long retryUntil = sentAt + loop.Time.ToTimestamp((timeToLive - extension) / 2);
+        long retryUntil = sentAt + loop.Time.ToTimestamp((timeToLive - Extension) / 2);
         Operation others = ProtocolCheck.ReadFirst(firstKeys);
         Transaction transaction = new(
             [Compare.CreateIs(key, 0)],
@@ -163,6 +192,15 @@ internal sealed class SessionFactory(
                 return null;
             }
 
+            // A tunnel or a proxy makes a shared store look local, so only its sessions show what it is.
+            if (FindOtherMachine(result.Results[2].Items) is { } remote)
+            {
+                pauseAllowance = TimeSpan.Zero;
+                OnShared?.Invoke(remote);
+                await LeaseRevocation.TryAsync(store, lease, wake, () => !closed);
+                return null;
+            }
+
             Session session = new(
                 loop,
                 store,
@@ -175,7 +213,7 @@ internal sealed class SessionFactory(
             )
             {
                 SeenRevision = result.Revision,
-                LeaseExtension = extension,
+                LeaseExtension = Extension,
                 GraceTicks = loop.Time.ToTimestamp(options.Grace),
             };
             session.Renewed(sentAt, timeToLive);
@@ -200,6 +238,16 @@ internal sealed class SessionFactory(
         bool IsWanted(long until) => !closed && loop.Time.GetTimestamp() < until;
     }
 
+    private string? FindOtherMachine(KeyValue[] sessions)
+    {
+        if (pauseAllowance == TimeSpan.Zero || options.IsOfOtherMachine is not { } isOther)
+            return null;
+        string own = SessionRecord.Decode(encode()).Node;
+        return sessions
+            .Select(static item => SessionRecord.TryDecode(item)?.Node)
+            .FirstOrDefault(node => node is not null && node != own && isOther(node));
+    }
+
     /// <summary>
     /// Withdraws a new session, and waits until that of another protocol has ended. Requests wait too while it may be
     /// the session of a stopped node, and then fail.
@@ -209,7 +257,7 @@ internal sealed class SessionFactory(
         await LeaseRevocation.TryAsync(store, lease, wake, () => !closed);
         await protocols.WaitAsync(
             other,
-            patience: (options.TimeToLive * 2) + extension,
+            patience: (options.TimeToLive * 2) + Extension,
             onAlive: reason => Deny(new PermissionDeniedException(reason)),
             () => !closed
         );

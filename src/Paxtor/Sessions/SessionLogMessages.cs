@@ -44,6 +44,14 @@ internal static partial class SessionLogMessages
     [LoggerMessage(105, LogLevel.Critical, "{Reason}")]
     public static partial void NoTokenBase(ILogger log, string reason);
 
+    [LoggerMessage(
+        EventId = 116,
+        Level = LogLevel.Warning,
+        Message = "This node may not write the token base of a new store, so fencing tokens may be lower than those of "
+            + "an earlier store. If a resource rejects them, run 'paxtor tokens raise'. {Reason}"
+    )]
+    public static partial void NoFirstTokenBase(ILogger log, string reason);
+
     [LoggerMessage(103, LogLevel.Error, "A callback on the Lost token of the lock {Key} threw an exception.")]
     public static partial void CallbackFailed(ILogger log, Exception exception, LockKey key);
 

@@ -67,6 +67,7 @@ internal sealed class SessionManager
         factory = new SessionFactory(store, () => record.Encode(), protocols, options, wake, log)
         {
             OnDenied = () => OnDenied?.Invoke(),
+            OnShared = other => OnShared?.Invoke(other),
         };
         quorumRegistration = store.ObserveQuorum(_ => wake.Set());
     }
@@ -80,7 +81,7 @@ internal sealed class SessionManager
     /// <summary>The session, if there is one and its deadline has not passed. Thread-safe.</summary>
     public Session? Valid => Volatile.Read(ref current) is { IsValid: true } session ? session : null;
 
-    /// <summary>What applies to actors and singletons that have not chosen.</summary>
+    /// <summary>What applies to actors, singletons and jobs that have not chosen.</summary>
     public OnLost DefaultOnLost => options.OnLost;
 
     /// <inheritdoc cref="ProtocolCheck.Problem"/>
@@ -91,6 +92,9 @@ internal sealed class SessionManager
 
     /// <summary>Called on the loop when the store has denied a session.</summary>
     public Action? OnDenied { get; set; }
+
+    /// <inheritdoc cref="SessionFactory.OnShared"/>
+    public Action<string>? OnShared { get; set; }
 
     /// <summary>Called on the loop when a session is established.</summary>
     public Action<Session>? OnEstablished { get; set; }

@@ -47,6 +47,14 @@ internal sealed record SessionOptions
     internal TimeSpan PauseAllowance { get; init; }
 
     /// <summary>
+    /// Tells by its name whether a node makes this one give up its <see cref="PauseAllowance"/>. Null if none does.
+    /// </summary>
+    internal Func<string, bool>? IsOfOtherMachine { get; init; }
+
+    /// <summary>Whether the node may give a new store its token base, from the clock.</summary>
+    internal bool SetsFirstTokenBase { get; init; }
+
+    /// <summary>
     /// The time from the lost signal until the node is ended for code that goes on (<see cref="OnLost.FailFast"/>),
     /// without <see cref="Grace"/>.
     /// </summary>

@@ -60,6 +60,12 @@ internal sealed record SessionRecord(string Node, long Incarnation)
     /// <summary>The node's <see cref="NodeProtocol"/>.</summary>
     public int Protocol { get; init; } = NodeProtocol.Current;
 
+    /// <summary>See <see cref="PaxtorOptions.Application"/>.</summary>
+    public string Application { get; init; } = "";
+
+    /// <summary>The methods of the node's actors that have run for long, the oldest first.</summary>
+    public IReadOnlyList<SlowMethod> SlowMethods { get; init; } = [];
+
     /// <summary>Returns the key of a session.</summary>
     public static StoreKey KeyOf(LeaseId lease) => Prefix.Append(lease.ToString());
 
@@ -77,9 +83,12 @@ internal sealed record SessionRecord(string Node, long Incarnation)
             TakesNoWork = TakesNoWork,
             Backplane = Backplane,
             Protocol = Protocol,
+            Application = Application,
         }.Write(writer);
         foreach (ClassVersion version in Versions)
             version.Write(writer, SessionProto.VersionsField);
+        foreach (SlowMethod method in SlowMethods)
+            method.Write(writer, SessionProto.SlowMethodsField);
         return writer.Written.ToArray();
     }
 
@@ -106,7 +115,22 @@ internal sealed record SessionRecord(string Node, long Incarnation)
             TakesNoWork = read.TakesNoWork,
             Backplane = read.Backplane,
             Protocol = read.Protocol != 0 ? read.Protocol : 2, // Protocol 2 wrote no number.
+            Application = read.Application,
+            SlowMethods = read.SlowMethods.Take(SlowMethod.MaxInSession).Select(SlowMethod.Read),
         };
+    }
+
+    /// <summary>Returns null if another program wrote the key, which the member list reports.</summary>
+    public static SessionRecord? TryDecode(KeyValue item)
+    {
+        try
+        {
+            return Decode(item.Value.Span);
+        }
+        catch (WireFormatException)
+        {
+            return null;
+        }
     }
 
     /// <summary>Checks whether a record is that of a node. Allocates nothing.</summary>

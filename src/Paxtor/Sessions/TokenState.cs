@@ -1,6 +1,8 @@
 using System.Buffers.Binary;
 using Paxtor.Coordination;
 using Paxtor.Foundation.Loop;
+using Paxtor.Quorum.Backup;
+using Paxtor.Store;
 
 namespace Paxtor.Sessions;
 
@@ -20,6 +22,31 @@ internal sealed record TokenState(long Base, long Revision)
     [OnLoop]
     public static async ValueTask<TokenState> ReadAsync(ICoordinationStore store) =>
         (await ReadStateAsync(store)).State;
+
+    /// <summary>
+    /// Gives a store that has no base one from the clock. So the tokens of a cluster that has lost its data begin
+    /// above all its earlier ones.
+    /// </summary>
+    /// <remarks>It does nothing while a session exists, which would go on adding the base 0.</remarks>
+    /// <exception cref="NoQuorumException">There is no quorum; nothing was changed.</exception>
+    /// <exception cref="OutcomeUnknownException">It does no harm to repeat the call.</exception>
+    [OnLoop]
+    public static async ValueTask BeginAsync(ICoordinationStore store)
+    {
+        KeyRange sessions = KeyRange.Prefix(SessionRecord.Prefix);
+        StorePage first = await StorePage.ReadAsync(store, sessions, limit: 1);
+        if (first.TokenBase is not null || first.Items.Length > 0)
+            return;
+        byte[] value = new byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64BigEndian(value, RestoredTokens.Clock(store.Loop.Time.GetUtcNow(), isSmall: true));
+        await store.CommitAsync(
+            new Transaction(
+                [Compare.ModIs(WellKnownKeys.TokenBase, 0), Compare.NoneIn(sessions)],
+                [Operation.Put(WellKnownKeys.TokenBase, value)],
+                []
+            )
+        );
+    }
 
     /// <summary>
     /// Raises the base, if necessary, so that every later token is greater than a number. The base becomes a

@@ -21,9 +21,11 @@ namespace Paxtor;
 /// </example>
 public sealed class ClusterSingletonOptions
 {
-    private static readonly TimeSpan UsualMaxBackOff = TimeSpan.FromSeconds(30);
+    private static readonly Backoff OfElections = Backoff.FromSeconds(1, 30);
+    private static readonly Backoff OfRuns = Backoff.FromSeconds(5, 3600);
     private static readonly TimeSpan LongestBackOff = TimeSpan.FromDays(1);
 
+    private TimeSpan? backOff;
     private TimeSpan? maxBackOff;
 
     /// <summary>
@@ -47,23 +49,30 @@ public sealed class ClusterSingletonOptions
     /// <summary>What happens when the service returns. The default is <see cref="SingletonCompletion.Rest"/>.</summary>
     public SingletonCompletion WhenCompleted { get; set; } = SingletonCompletion.Rest;
 
-    /// <summary>The initial backoff after a failure: positive, and at most one day. The default is 1 s.</summary>
+    /// <summary>
+    /// The initial backoff after a failure: positive, and at most one day. The default is 5 s for the retry of a
+    /// scheduled run, and otherwise 1 s.
+    /// </summary>
     /// <remarks>
     /// It doubles with each consecutive failure, up to <see cref="MaxBackOff"/>, and jitter shortens it by up to 25%.
     /// For a scheduled job, it applies to all nodes, survives restarts, and delays no due time. It resets after a
     /// success, and with <see cref="MaxRetries"/> at each due time. Without a schedule, only the node that failed backs
     /// off, so another can take over immediately.
     /// </remarks>
-    public TimeSpan BackOff { get; set; } = TimeSpan.FromSeconds(1);
+    public TimeSpan BackOff
+    {
+        get => Delays.First;
+        set => backOff = value;
+    }
 
     /// <summary>
-    /// The maximum backoff, from <see cref="BackOff"/> to one day. The default is 30 s, or <see cref="BackOff"/> if
-    /// that is longer.
+    /// The maximum backoff, from <see cref="BackOff"/> to one day. The default is 1 hour with a schedule and 30 s
+    /// without, or <see cref="BackOff"/> if that is longer.
     /// </summary>
     /// <remarks>Without a schedule, the backoff resets after twice this time without a failure.</remarks>
     public TimeSpan MaxBackOff
     {
-        get => maxBackOff ?? (BackOff > UsualMaxBackOff ? BackOff : UsualMaxBackOff);
+        get => Delays.Longest;
         set => maxBackOff = value;
     }
 
@@ -124,7 +133,15 @@ public sealed class ClusterSingletonOptions
     /// </remarks>
     public int StateVersion { get; set; }
 
-    internal RetryPolicy RetryPolicy => new(new Backoff(BackOff, MaxBackOff), MaxRetries);
+    internal bool HasSchedule { get; init; }
+
+    /// <summary>When a scheduled run is retried.</summary>
+    internal RetryPolicy RetryPolicy => new(Delays, MaxRetries);
+
+    /// <summary>How long a node stays out of the election, after a failure or a handover.</summary>
+    internal Backoff ElectionDelays => Chosen(OfElections);
+
+    private Backoff Delays => Chosen(HasSchedule ? OfRuns : OfElections);
 
     internal void Validate()
     {
@@ -156,6 +173,14 @@ public sealed class ClusterSingletonOptions
                 $"{nameof(ClusterSingletonOptions)}.{nameof(MaxBackOff)} is {MaxBackOff}; it must be between "
                     + $"{nameof(BackOff)} ({BackOff}) and one day."
             );
+    }
+
+    /// <summary>Returns the delays that are set, and for the others the defaults as far as they fit.</summary>
+    private Backoff Chosen(Backoff usual)
+    {
+        TimeSpan first = backOff
+            ?? (maxBackOff > TimeSpan.Zero && maxBackOff < usual.First ? maxBackOff.Value : usual.First);
+        return new Backoff(first, maxBackOff ?? (first > usual.Longest ? first : usual.Longest));
     }
 
     private static void CheckDefined<T>(T value, string name)

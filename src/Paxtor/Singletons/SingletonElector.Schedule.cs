@@ -295,7 +295,7 @@ internal sealed partial class SingletonElector
             Publish(status with { Failure = null });
             SingletonLogMessages.Returned(log, key, service, hold.Token, attempt.Due, took);
             return registration.Options.WhenCompleted == SingletonCompletion.HandOver
-                ? registration.Options.BackOff
+                ? registration.Options.ElectionDelays.First
                 : null;
         }
 
@@ -337,7 +337,7 @@ internal sealed partial class SingletonElector
             catch (Exception e) when (e is ForeignValueException or InvalidStoreRequestException)
             {
                 SingletonLogMessages.NotAsked(log, e, registration.Key, registration.Service.Name);
-                await PauseAsync(registration.Options.MaxBackOff);
+                await PauseAsync(registration.Options.ElectionDelays.Longest);
             }
         }
     }

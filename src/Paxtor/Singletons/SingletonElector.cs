@@ -121,7 +121,7 @@ internal sealed partial class SingletonElector
             catch (PaxtorException e)
             {
                 SingletonLogMessages.NotAsked(log, e, registration.Key, registration.Service.Name);
-                await PauseAsync(registration.Options.MaxBackOff);
+                await PauseAsync(registration.Options.ElectionDelays.Longest);
             }
             catch (Exception e) when (e is OperationCanceledException or ObjectDisposedException)
             {
@@ -266,7 +266,7 @@ internal sealed partial class SingletonElector
         if (registration.Options.WhenCompleted == SingletonCompletion.HandOver)
         {
             SingletonLogMessages.HandsOver(log, registration.Key, registration.Service.Name, hold.Token);
-            return registration.Options.BackOff;
+            return registration.Options.ElectionDelays.First;
         }
 
         SingletonLogMessages.Rests(log, registration.Key, registration.Service.Name, hold.Token);
@@ -330,7 +330,7 @@ internal sealed class FailureBackoff(ClusterSingletonOptions options, TimeProvid
 
     /// <summary>Returns whether the last failure is so long ago that the next one counts as the first.</summary>
     public static bool IsForgotten(ClusterSingletonOptions options, TimeProvider time, long faultedAt) =>
-        time.GetElapsedTime(faultedAt) > options.MaxBackOff * 2;
+        time.GetElapsedTime(faultedAt) > options.ElectionDelays.Longest * 2;
 
     /// <summary>Counts a failure.</summary>
     /// <returns>The pause.</returns>
@@ -340,7 +340,7 @@ internal sealed class FailureBackoff(ClusterSingletonOptions options, TimeProvid
             Faults = 0;
         Faults++;
         lastAt = time.GetTimestamp();
-        return options.RetryPolicy.Delay(Faults, random);
+        return new RetryPolicy(options.ElectionDelays).Delay(Faults, random);
     }
 
     /// <summary>Called when the work has ended without a failure.</summary>

@@ -30,6 +30,9 @@ internal static class StateKeys
     /// <summary>The key that says in which <see cref="IStateStore"/> the states of a class are.</summary>
     public static StoreKey StoreOf(string className) => Stores.Append(System.Text.Encoding.UTF8.GetBytes(className));
 
+    /// <summary>The prefix of the records that say which application runs a queue, singleton or actor class.</summary>
+    public static StoreKey WorkOwners { get; } = WellKnownKeys.StatePrefix.Append("a/"u8);
+
     public static StoreKey OfName(LockKey name) => Names.Append(name.Encoded);
 
     /// <summary>The prefix of the records whose name is the pair of a class and any key.</summary>

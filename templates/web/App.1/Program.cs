@@ -10,6 +10,7 @@ builder.AddPaxtor();
 builder.Services.AddProcess<Cart>(options => options.IdleTimeout = TimeSpan.FromMinutes(15));
 builder.Services.AddProblemDetails();
 
+builder.Services.AddHealthChecks().AddPaxtor();
 WebApplication app = builder.Build();
 app.UseExceptionHandler(
     new ExceptionHandlerOptions
@@ -46,6 +47,6 @@ app.MapPost("/report", async (ILocks locks, CancellationToken cancellationToken)
     return Results.Ok(new { held.Token });
 });
 
-// Unhealthy during an outage, so never use it as a liveness probe.
+// A readiness probe: it fails while this instance has no quorum.
 app.MapHealthChecks("/ready", new() { Predicate = static check => check.Tags.Contains("ready") });
 app.Run();

@@ -173,6 +173,7 @@ public abstract class SingletonConformance : IAsyncDisposable
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(
             new HostApplicationBuilderSettings { EnvironmentName = "Production", ApplicationName = "tests" }
         );
+        builder.Services.AddHealthChecks().AddPaxtor();
         builder.AddPaxtor(o =>
         {
             o.Name = $"{name}@127.0.0.1";

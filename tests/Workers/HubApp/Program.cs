@@ -17,6 +17,7 @@ if (new ConfigurationBuilder().AddCommandLine(args).Build()["announce"] is { } a
 WebApplicationBuilder builder = WebApplication.CreateBuilder(args);
 builder.Logging.AddFilter("Microsoft", LogLevel.Warning);
 AddShared(builder);
+builder.Services.AddHealthChecks().AddPaxtor();
 WebApplication app = builder.Build();
 app.MapGet("/", () => Results.Content("<!doctype html><title>Room</title><ul></ul>", "text/html"));
 app.MapHub<RoomHub>("/hub");

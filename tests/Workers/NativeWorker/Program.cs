@@ -46,6 +46,7 @@ else
         .AddProcessClient<IProfile>("profile");
 }
 
+builder.Services.AddHealthChecks().AddPaxtor();
 await using WebApplication app = builder.Build();
 app.MapHealthChecks("/health");
 try

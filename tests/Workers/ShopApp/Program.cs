@@ -13,6 +13,7 @@ builder
     .Logging.AddFilter("Microsoft.EntityFrameworkCore", LogLevel.None)
     .AddConsole(static o => o.LogToStandardErrorThreshold = LogLevel.Trace)
     .AddSimpleConsole(static o => (o.SingleLine, o.TimestampFormat) = (true, "HH:mm:ss.fff "));
+builder.Services.AddHealthChecks().AddPaxtor();
 builder.AddPaxtor();
 if (builder.Configuration["Paxtor:Quorum"] is null)
     builder.UsePaxtorPostgreSql("shop");

@@ -18,6 +18,7 @@ internal static class StuckWorker
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new() { ApplicationName = "worker" });
         builder.Logging.AddConsole(static o => o.LogToStandardErrorThreshold = LogLevel.Trace);
+        builder.Services.AddHealthChecks().AddPaxtor();
         builder.AddPaxtor(options =>
         {
             (options.Name, options.SessionTimeToLive) = (args[0], TimeSpan.FromMinutes(1));

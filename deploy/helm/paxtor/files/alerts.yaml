@@ -116,7 +116,7 @@ groups:
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: The store is about to outgrow the memory of voter {{ $labels.paxtor_node_name }}.
+          summary: The store is about to fill the memory of voter {{ $labels.paxtor_node_name }}.
           runbook_url: docs/runbook.md#low-memory
 
   - name: paxtor-applications
@@ -128,6 +128,13 @@ groups:
         annotations:
           summary: Singleton {{ $labels.paxtor_singleton_key }} has failed more than three times in ten minutes.
           runbook_url: docs/runbook.md#a-singleton-fails
+
+      - alert: PaxtorSlowMethod
+        expr: paxtor_process_slow_method_age_seconds > 300
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.paxtor_process_method }} has run on {{ $labels.paxtor_node_name }} for over five minutes."
+          runbook_url: docs/runbook.md#an-actors-method-does-not-return
 
       - alert: PaxtorRunGivenUp
         expr: |

@@ -121,6 +121,9 @@ internal sealed record QuorumVoterOptions
     /// </summary>
     public long StoreBytesMax { get; init; } = DefaultStoreBytesMax;
 
+    /// <summary>The limit of this voter's heap; see <see cref="MemoryCapacity"/>. Default: none.</summary>
+    public long HeapBytes { get; init; } = long.MaxValue;
+
     /// <summary>The default of <see cref="StoreBytesMax"/>.</summary>
     public const long DefaultStoreBytesMax = 512 << 20;
 

@@ -22,7 +22,7 @@ internal sealed class VoterStatusBroadcaster
     private readonly SoleVoterGuard guard;
     private readonly ILogger logger;
     private readonly long interval;
-    private readonly long nameBytesMax;
+    private readonly MemoryCapacity memory;
     private long nextBroadcast;
     private RaftNode? core;
     private int leases;
@@ -38,6 +38,7 @@ internal sealed class VoterStatusBroadcaster
         Outbox outbox,
         IQuorumVoterEvents owner,
         SoleVoterGuard guard,
+        MemoryCapacity memory,
         ILogger logger
     )
     {
@@ -46,10 +47,10 @@ internal sealed class VoterStatusBroadcaster
         this.outbox = outbox;
         this.owner = owner;
         this.guard = guard;
+        this.memory = memory;
         this.logger = logger;
         Status = new LocalVoterStatus { ClusterId = clusterId }; // 0 would tell others that the directory is empty
         interval = clock.ToTimestamp(options.StatusInterval);
-        nameBytesMax = StoreShares.OfNames(options.StoreBytesMax);
     }
 
     /// <summary>The status that was last sent.</summary>
@@ -151,7 +152,8 @@ internal sealed class VoterStatusBroadcaster
             SnapshotIndex = core?.Snapshot.Index ?? 0,
             Leases = leases,
             StoredBytes = storedBytes,
-            NameBytesMax = nameBytesMax,
+            NameBytesMax = StoreShares.OfNames(memory.Smallest),
+            StoreCapacity = memory.Own,
             Problem = Status.Problem,
             IsLogNearlyFull = Status.IsLogNearlyFull,
             MembersIndex = MembersIndex,

@@ -30,9 +30,6 @@ internal readonly record struct LockQueueRecord(Pid Pid, long AskedAtMs, long Ac
     /// <summary>See <see cref="LockOptions.IsStandby"/>. Only informational.</summary>
     public bool IsStandby { get; init; }
 
-    /// <summary>A singleton's application and class, separated by a slash.</summary>
-    public string? Singleton { get; init; }
-
     /// <summary>Encodes it in a writer, whose earlier content is lost.</summary>
     public byte[] Encode(ProtoWriter scratch)
     {
@@ -42,7 +39,7 @@ internal readonly record struct LockQueueRecord(Pid Pid, long AskedAtMs, long Ac
             new LockQueueRecordProto(mode: (long)Mode.Kind, limit: Mode.Limit, upgrade: (long)Upgrade).Write(scratch);
         foreach (Pid pid in CallerPids ?? [])
             scratch.String(LockQueueRecordProto.CallerPidsField, pid.ToString());
-        new LockQueueRecordProto(call: Call, isStandby: IsStandby, singleton: Singleton).Write(scratch);
+        new LockQueueRecordProto(call: Call, isStandby: IsStandby).Write(scratch);
         return scratch.Written.ToArray();
     }
 
@@ -85,7 +82,6 @@ internal readonly record struct LockQueueRecord(Pid Pid, long AskedAtMs, long Ac
                     ? (UpgradeStage)read.Upgrade
                     : throw new WireFormatException($"{read.Upgrade} is not a valid upgrade stage"),
                 IsStandby = read.IsStandby,
-                Singleton = read.Singleton.Length > 0 ? read.Singleton : null,
                 CallerPids = callerPids?.ToArray(),
                 Call = read.Call == "" || read.Call.Any(char.IsControl) ? null : read.Call,
             };

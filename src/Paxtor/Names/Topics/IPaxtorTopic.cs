@@ -54,33 +54,22 @@ public interface IPaxtorTopic<T>
 
     /// <summary>Subscribes to all messages published from now on. Waits if a failover is in progress.</summary>
     /// <remarks>
-    /// It keeps delivering while the host shuts down. For a web response, use
-    /// <see cref="SubscribeUntilShutdownAsync"/>.
+    /// In a web request, the stream completes when the host begins to shut down, which would otherwise wait for the
+    /// response. Elsewhere it keeps delivering while the host shuts down.
     /// </remarks>
+    /// <example>
+    /// <code>
+    /// app.MapGet("/news", async (INames names, CancellationToken aborted) =>
+    ///     Results.ServerSentEvents(await names.GetTopic&lt;string&gt;("news").SubscribeAsync(aborted)));
+    /// </code>
+    /// </example>
     /// <param name="cancellationToken">Cancels the wait and the enumeration.</param>
     /// <returns>
-    /// An endless stream of messages, for one enumeration at a time. Leaving the loop unsubscribes, and another
+    /// A stream of messages, for one enumeration at a time. Leaving the loop unsubscribes, and another
     /// enumeration resumes from there. When this node stops, the enumeration throws
     /// <see cref="ObjectDisposedException"/>.
     /// </returns>
     Task<IAsyncEnumerable<PaxtorTopicMessage<T>>> SubscribeAsync(CancellationToken cancellationToken = default);
-
-    /// <summary>
-    /// Subscribes like <see cref="SubscribeAsync"/>, but the stream completes when the host begins to shut down, or
-    /// without a host, when the node stops. Use it for a web response, which the shutdown would otherwise wait for.
-    /// </summary>
-    /// <remarks>If the shutdown begins before the subscription is established, the stream is empty.</remarks>
-    /// <example>
-    /// <code>
-    /// app.MapGet("/news", async (INames names, CancellationToken aborted) =>
-    ///     Results.ServerSentEvents(await names.GetTopic&lt;string&gt;("news").SubscribeUntilShutdownAsync(aborted)));
-    /// </code>
-    /// </example>
-    /// <param name="cancellationToken">Cancels the wait and the enumeration.</param>
-    /// <returns>A stream of messages, for one enumeration at a time. Leaving the loop unsubscribes.</returns>
-    Task<IAsyncEnumerable<PaxtorTopicMessage<T>>> SubscribeUntilShutdownAsync(
-        CancellationToken cancellationToken = default
-    );
 
     /// <summary>
     /// Durably subscribes a virtual actor, which is then activated as messages arrive. The operation is idempotent, so

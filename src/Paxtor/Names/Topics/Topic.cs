@@ -50,25 +50,15 @@ internal sealed class Topic<T> : IPaxtorTopic<T>
         CancellationToken cancellationToken = default
     )
     {
-        TopicReader<T> reader = await JoinAsync(cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
-        return reader.ReadAllAsync(() => names.Shutdown?.Watch(Name), cancellationToken);
-    }
-
-    public async Task<IAsyncEnumerable<PaxtorTopicMessage<T>>> SubscribeUntilShutdownAsync(
-        CancellationToken cancellationToken = default
-    )
-    {
-        CancellationToken shutdown = names.Shutdown?.Begun ?? CancellationToken.None;
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(
-            shutdown,
-            cancellationToken
-        );
+        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        using CancellationTokenRegistration shutdown = names.Requests?.WhenStopping(either.Cancel) ?? default;
         try
         {
             TopicReader<T> reader = await JoinAsync(either.Token).ConfigureAwait(OwnContext.IsCurrent);
-            return reader.ReadUntilAsync(shutdown, cancellationToken);
+            return reader.ReadAllAsync(names.Requests, cancellationToken);
         }
-        catch (Exception e) when (TopicShutdown.IsInterruption(e, either.Token))
+        catch (Exception e)
+            when (e is OperationCanceledException or ObjectDisposedException && either.IsCancellationRequested)
         {
             cancellationToken.ThrowIfCancellationRequested();
             return AsyncEnumerable.Empty<PaxtorTopicMessage<T>>();

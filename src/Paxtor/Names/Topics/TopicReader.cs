@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
+using Paxtor.Processes;
 
 namespace Paxtor.Names;
 
@@ -34,10 +35,10 @@ internal sealed class TopicReader<T>(TopicFeeds<T> feeds, LockKey key, TopicProg
             ? default
             : joined.Log.WaitAsync(progress.Offered, cancellationToken);
 
-    /// <param name="watch">Called as each enumeration begins. Its result is disposed when the loop is left.</param>
+    /// <param name="requests">Completes the enumeration of a web request at a shutdown.</param>
     /// <param name="cancellationToken">Cancels the enumeration.</param>
     public async IAsyncEnumerable<PaxtorTopicMessage<T>> ReadAllAsync(
-        Func<IDisposable?>? watch,
+        WebRequests? requests,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
@@ -45,9 +46,10 @@ internal sealed class TopicReader<T>(TopicFeeds<T> feeds, LockKey key, TopicProg
             throw new InvalidOperationException("Another loop reads this subscription. Call SubscribeAsync for each.");
         try
         {
-            using IDisposable? watched = watch?.Invoke();
+            using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            using CancellationTokenRegistration shutdown = requests?.WhenStopping(either.Cancel) ?? default;
             Join();
-            while (true)
+            while (!either.IsCancellationRequested)
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 if (TryRead(out PaxtorTopicMessage<T>? message))
@@ -57,45 +59,16 @@ internal sealed class TopicReader<T>(TopicFeeds<T> feeds, LockKey key, TopicProg
                 }
                 else
                 {
-                    await WaitAsync(cancellationToken).ConfigureAwait(OwnContext.IsCurrent);
+                    await WaitAsync(either.Token).ConfigureAwait(OwnContext.IsCurrent);
                 }
             }
+
+            cancellationToken.ThrowIfCancellationRequested();
         }
         finally
         {
             Dispose();
             Volatile.Write(ref isRead, false);
-        }
-    }
-
-    /// <param name="shutdown">Completes the enumeration without an exception.</param>
-    /// <param name="cancellationToken">Cancels the enumeration.</param>
-    public async IAsyncEnumerable<PaxtorTopicMessage<T>> ReadUntilAsync(
-        CancellationToken shutdown,
-        [EnumeratorCancellation] CancellationToken cancellationToken
-    )
-    {
-        using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(
-            shutdown,
-            cancellationToken
-        );
-        IAsyncEnumerator<PaxtorTopicMessage<T>> messages = ReadAllAsync(watch: null, either.Token)
-            .GetAsyncEnumerator(either.Token);
-        await using ConfiguredAsyncDisposable subscription = messages.ConfigureAwait(OwnContext.IsCurrent);
-        while (true)
-        {
-            try
-            {
-                if (!await messages.MoveNextAsync().ConfigureAwait(OwnContext.IsCurrent))
-                    yield break;
-            }
-            catch (Exception e) when (TopicShutdown.IsInterruption(e, either.Token))
-            {
-                cancellationToken.ThrowIfCancellationRequested();
-                yield break;
-            }
-
-            yield return messages.Current;
         }
     }
 

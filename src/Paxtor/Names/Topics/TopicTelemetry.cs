@@ -64,12 +64,4 @@ internal static partial class TopicTelemetry
 
     [LoggerMessage(EventId = 394, Level = LogLevel.Debug, Message = "The topic {Topic} could not save its positions.")]
     public static partial void NotSaved(ILogger log, Exception error, LockKey topic);
-
-    [LoggerMessage(
-        EventId = 395,
-        Level = LogLevel.Warning,
-        Message = "The shutdown waits for web requests that still read topics such as {Topic}. In a request, call "
-            + "SubscribeUntilShutdownAsync instead of SubscribeAsync. Open subscriptions of requests: {Count}."
-    )]
-    public static partial void DelaysShutdown(ILogger log, LockKey topic, int count);
 }

@@ -49,6 +49,28 @@ internal static class ClusterUsers
             node.OnStoreAsync(store => store.ScanAsync(KeyRange.Prefix(prefix))).WaitAsync(cancellationToken);
     }
 
+    /// <summary>Returns the slow method of each virtual actor that its node reports, by the actor's pid.</summary>
+    /// <exception cref="QuorumUnavailableException">There is no quorum.</exception>
+    public static async Task<ILookup<Pid, SlowMethod>> ReadSlowMethodsAsync(
+        PaxtorNode node,
+        CancellationToken cancellationToken
+    )
+    {
+        (List<KeyValue> keys, _) = await node.OnStoreAsync(static store =>
+                store.ScanAsync(KeyRange.Prefix(WellKnownKeys.Sessions))
+            )
+            .WaitAsync(cancellationToken)
+            .ConfigureAwait(false);
+        return keys.Select(SessionRecord.TryDecode)
+            .OfType<SessionRecord>()
+            .SelectMany(static session =>
+                session.SlowMethods.Select(method =>
+                    (Pid: Pid.OfChecked(session.Node, session.Incarnation, method.Process), Method: method)
+                )
+            )
+            .ToLookup(static slow => slow.Pid, static slow => slow.Method);
+    }
+
     private static SessionRecord Decode(KeyValue session)
     {
         try

@@ -79,6 +79,15 @@ internal sealed partial class PausingMembers(
         return clock;
     }
 
+    /// <summary>Makes a node that has a long lease give it up, if it meets a node of another machine.</summary>
+    public static void StopIfShared(PausingClock clock, SessionManager sessions, ILogger logger) =>
+        sessions.OnShared = other =>
+        {
+            clock.SkipsPauses = false;
+            sessions.Record = sessions.Record with { Process = "" };
+            LogShared(logger, other);
+        };
+
     /// <summary>Whether this object keeps a connection to a node. Then other code must not close it.</summary>
     public bool Keeps(string name) => kept.ContainsKey(name);
 
@@ -177,6 +186,14 @@ internal sealed partial class PausingMembers(
             + "it keeps its locks and actors.{Price} Paxtor:SurvivePauses=false turns this off."
     )]
     private static partial void LogSurvivesPauses(ILogger logger, string node, string reason, string price);
+
+    [LoggerMessage(
+        EventId = 238,
+        Level = LogLevel.Information,
+        Message = "This node does not survive breakpoints after all, because it shares its cluster with {Node}, on "
+            + "another machine."
+    )]
+    private static partial void LogShared(ILogger logger, string node);
 
     [LoggerMessage(
         EventId = 233,

@@ -16,6 +16,9 @@ internal sealed class NodeSettings
 
     public required string Cluster { get; init; }
 
+    /// <summary>See <see cref="PaxtorOptions.Application"/>. Empty if it has no name.</summary>
+    public required string Application { get; init; }
+
     /// <summary>The endpoint to listen on, or null.</summary>
     public required string? Listen { get; set; }
 

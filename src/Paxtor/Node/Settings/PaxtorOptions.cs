@@ -51,6 +51,15 @@ public sealed class PaxtorOptions
     public string Cluster { get; set; } = "paxtor";
 
     /// <summary>
+    /// The name of the application, of up to 200 characters. The default is the host's <c>ApplicationName</c>.
+    /// </summary>
+    /// <remarks>
+    /// A host does not start if one of its queues, singletons or actor classes belongs to another application, which
+    /// runs it with another class. Set this to that application's name if both are meant to share the work.
+    /// </remarks>
+    public string? Application { get; set; }
+
+    /// <summary>
     /// The endpoint to listen on: <c>host:port</c>, or <c>*:port</c> for all addresses. Port 0 picks a free port.
     /// </summary>
     /// <remarks>
@@ -130,8 +139,8 @@ public sealed class PaxtorOptions
     /// <para>Use a local disk with room for 1 GiB plus five times the size of the store. A new voter preallocates two
     /// log files of 64 MiB and a reserve of 8 MiB; on a smaller disk it takes less, but allow at least 16 MiB. In
     /// Development, which a program without a host selects with <c>DOTNET_ENVIRONMENT</c>, they have 2 MiB.</para>
-    /// <para>A voter needs a heap of at least 256 MiB plus four times the size of the store. It logs a warning, and its
-    /// readiness check is degraded, before the store outgrows its heap limit.</para>
+    /// <para>A voter needs a heap of 256 MiB plus four times the size of the store. The store accepts only as much as
+    /// the voter with the smallest heap limit can hold.</para>
     /// <para>If a majority of the disks is full and the store outgrows those files, new locks and actors are rejected.
     /// Held locks remain, and the cluster recovers within a minute after space is freed.</para>
     /// </remarks>
@@ -184,6 +193,9 @@ public sealed class PaxtorOptions
 
     /// <summary>The heap limit that a voter assumes; null for that of the process. Set by tests.</summary>
     internal long? HeapLimitBytes { get; set; }
+
+    /// <summary>Whether the node behaves as under a debugger. Set by tests.</summary>
+    internal bool IsDebugged { get; set; }
 
     /// <summary>Whether the node behaves as on a platform without TLS 1.3. Set by tests.</summary>
     internal bool LacksTls13 { get; set; }
@@ -259,15 +271,13 @@ public sealed class PaxtorOptions
     public TimeSpan SessionMargin { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// What happens to actors and singletons, including scheduled ones, that keep running after the session is lost,
-    /// unless their own options choose. The default, null, means <see cref="OnLost.FailFast"/>.
+    /// What happens to work that keeps running after the session is lost: actors, singletons, scheduled jobs, and
+    /// queued jobs that have a key or recur. The default, null, means <see cref="OnLost.FailFast"/>.
     /// </summary>
     /// <remarks>
-    /// <para>With <see cref="OnLost.Fence"/>, an outage never terminates the process. In return, code that ignores its
-    /// cancellation token can overlap with its successor: its saves of durable state are rejected, and its other writes
-    /// need a fencing token. Locks have <see cref="LockOptions.OnLost"/>.</para>
-    /// <para>It does not apply to the jobs of a queue, which always behave as with <see cref="OnLost.Fence"/>.</para>
-    /// <para>While it is null, a node with such owners logs the choice at startup, except in Development.</para>
+    /// <see cref="OnLost.Fence"/> is for code whose writes all carry a fencing token, since it can overlap with its
+    /// successor. The options of an actor class or singleton take precedence, and locks have
+    /// <see cref="LockOptions.OnLost"/>.
     /// </remarks>
     public OnLost? OnLost { get; set; }
 
@@ -275,7 +285,7 @@ public sealed class PaxtorOptions
     /// Extra time for <see cref="OnLost.FailFast"/> owners to stop after the session is lost, from 0 to 10 min.
     /// </summary>
     /// <remarks>
-    /// <para>The default, null, means 10 s for a node on PostgreSQL that has <c>FailFast</c> actors or singletons and a
+    /// <para>The default, null, means 10 s for a node that has <c>FailFast</c> actors, singletons or job handlers and a
     /// TTL of at least 10 s, and otherwise 0. The value is rounded up to whole seconds and extends the lease, so a
     /// takeover after a machine failure takes that much longer.</para>
     /// <para>If an owner is still running after half of the grace, a node on PostgreSQL and Linux closes all
@@ -283,8 +293,8 @@ public sealed class PaxtorOptions
     /// </remarks>
     public TimeSpan? SessionGrace { get; set; }
 
-    /// <summary>What each singleton of the node has chosen for <see cref="OnLost"/>.</summary>
-    internal List<OnLost?> SingletonChoices { get; } = [];
+    /// <summary>The node's singletons, and the queues for which it has a handler.</summary>
+    internal List<DeclaredWork> Work { get; } = [];
 
     /// <summary>
     /// Whether to start a crash witness on Linux: a helper process that reports a crash of this one, so that other
@@ -320,8 +330,9 @@ public sealed class PaxtorOptions
     /// breakpoint. Do not enable it in production.
     /// </summary>
     /// <remarks>
-    /// <para>The default, null, enables it in the Development environment if the node is a one-node cluster, or starts
-    /// under a debugger or Aspire.</para>
+    /// <para>The default, null, enables it in the Development environment if the node is a one-node cluster. It also
+    /// does if the node starts under a debugger or Aspire, and the store and all other nodes are on this
+    /// machine.</para>
     /// <para>In a cluster, it extends the node's lease by two hours, or about one with a member credential on the
     /// embedded quorum. If the process exits, a Development node of the same machine and user with an operator
     /// credential takes over. After a partition, machine failure or reboot, others wait for the lease to expire.</para>
@@ -391,14 +402,6 @@ public sealed class PaxtorOptions
     /// <summary>Null unless <see cref="StopTimeout"/> is set.</summary>
     internal TimeSpan? ChosenStopTimeout { get; private set; }
 
-    /// <summary>Whether <c>AddPaxtor</c> adds the node's health checks. The default is true.</summary>
-    /// <remarks>
-    /// An endpoint without a predicate runs all checks, and <c>paxtor.ready</c> fails during an outage. Set this to
-    /// false if such an endpoint is a liveness probe, or a readiness probe that answers 503 for <c>Degraded</c>, which
-    /// a failing job causes.
-    /// </remarks>
-    public bool HealthChecks { get; set; } = true;
-
     /// <summary>
     /// Whether this node runs queued and scheduled jobs, singletons, reminders, virtual actors and topics. The default
     /// is true.
@@ -415,10 +418,13 @@ public sealed class PaxtorOptions
     public bool TakesWork { get; set; } = true;
 
     /// <summary>
-    /// The number of queued jobs that this node runs at a time, in all its queues together. The default is null, for no
-    /// limit apart from each queue's <c>Workers</c>.
+    /// The number of queued jobs that this node runs at a time, in all its queues together.
     /// </summary>
-    /// <remarks>A free worker goes to the queue that has a job for it, and the fewest running on this node.</remarks>
+    /// <remarks>
+    /// <para>The default, null, means 20, plus the amount by which each queue's <c>Workers</c> exceeds 10. Up to 10
+    /// more then go to queues that run no job, one for each, so that slow jobs cannot stop the other queues.</para>
+    /// <para>A free worker goes to the queue that has a job for it, and the fewest running on this node.</para>
+    /// </remarks>
     public int? MaxQueueWorkers { get; set; }
 
     /// <summary>

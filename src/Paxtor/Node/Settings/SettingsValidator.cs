@@ -1,4 +1,6 @@
 using Paxtor.Foundation.Text;
+using Paxtor.Processes;
+using Paxtor.Transport;
 
 namespace Paxtor.Node;
 
@@ -27,7 +29,6 @@ internal static class SettingsValidator
 
         // An engine adds its own rules here: EngineRules for PostgreSql:*, and EtcdSettings for Etcd:*.
         EngineSetting.Check(options, cluster);
-        TimeSpan grace = TimingSetting.Grace(options);
         SettingOrigin origin = EngineSetting.ReadServers(options, findings);
 
         // Quorum, DataDirectory and Name: first each by itself, and then together.
@@ -39,13 +40,19 @@ internal static class SettingsValidator
 
         // Listen, Advertise and the voters' endpoints: their syntax, and whether the credential allows them.
         CredentialCheck.Run(credentials.Now, options, member);
-        PauseSetting pauses = PauseSetting.Read(options, member.IsSingle, credentials.Now.Access.Role);
+
+        ProcessDeclarations declarations = ProcessSetting.ReadDeclarations(options);
+        TimeSpan grace = TimingSetting.Grace(options, OnLostSetting.MayTerminate(options, declarations));
+        AccessRole role = credentials.Now.Access.Role;
+        IEnumerable<string> servers = EndpointSetting.ReadServerHosts(options, member, origin);
+        PauseSetting pauses = PauseSetting.Read(options, member.IsSingle, servers, role, grace);
 
         return new NodeSettings
         {
             Options = options.Copy(),
             Name = member.Name,
             Cluster = cluster,
+            Application = NameSetting.ReadApplication(options),
             Listen = listen,
             Advertise = advertise,
             Voters = member.Voters,
@@ -66,10 +73,12 @@ internal static class SettingsValidator
                 OnLost = onLost,
                 CrashDelay = options.SessionCrashDelay,
                 PauseAllowance = pauses.Allowance,
+                IsOfOtherMachine = pauses.IsAutomatic ? static node => !ThisMachine.Is(NodeName.HostOf(node)) : null,
+                SetsFirstTokenBase = role == AccessRole.Operator && options.Engine?.HasClockRevisions != true,
             },
             Pauses = pauses,
             RequestTimeout = options.RequestTimeout,
-            Declarations = ProcessSetting.ReadDeclarations(options),
+            Declarations = declarations,
             CopiesLocalMessages = options.Processes.CopyLocalMessages,
             IsSoleVoterOfTest = member.IsSingle && options.Host == HostKind.Test,
             IsSoleVoterInDevelopment = member.IsSingle && options.IsDevelopment == true,

@@ -90,6 +90,10 @@ internal sealed class ProcessDeclarations
 
     public IEnumerable<ProcessDeclaration> All => byType.Values;
 
+    /// <summary>The classes that are not Paxtor's own.</summary>
+    public IEnumerable<ProcessDeclaration> OfApplication =>
+        All.Where(static d => !d.IsBuiltIn && d.Type != typeof(Supervisor));
+
     /// <summary>See <see cref="StateSerializer.Warn"/>. Null until the node has a log.</summary>
     public Action<string>? Warn { get; private set; }
 

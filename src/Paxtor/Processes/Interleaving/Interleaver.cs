@@ -187,6 +187,13 @@ internal sealed class Interleaver(ProcessCell cell)
         }
     }
 
+    /// <summary>Returns the calls whose handlers have begun. Thread-safe.</summary>
+    public InterleavedCall[] Begun()
+    {
+        lock (cell)
+            return [.. calls.Where(static c => c.HasBegun)];
+    }
+
     /// <summary>Finds the call of a message. Thread-safe.</summary>
     public InterleavedCall? Find(Predicate<ProcessMessage> match)
     {

@@ -27,6 +27,10 @@ internal sealed class ProcessCell : ProcessContext, IThreadPoolWorkItem, IMailbo
     /// <summary>The message whose handler is pending. For a process that has not begun, its start.</summary>
     private ProcessMessage? current;
 
+    /// <summary>The message whose handler runs or is pending, and how many messages have come before it.</summary>
+    private ProcessMessage? running;
+    private int begun;
+
     private object? target;
     private ProcessExtras? extras;
 
@@ -81,6 +85,9 @@ internal sealed class ProcessCell : ProcessContext, IThreadPoolWorkItem, IMailbo
 
     /// <summary>The message whose handler is pending, the start, or a sentinel for the end. Thread-safe.</summary>
     public ProcessMessage? Current => Volatile.Read(ref current);
+
+    /// <summary>The message whose handler runs or is pending, and its number, as messages are reused. For reports.</summary>
+    public (ProcessMessage? Message, int Number) Running => (Volatile.Read(ref running), Volatile.Read(ref begun));
 
     public CallOrigin Origin => field ?? Interlocked.CompareExchange(ref field, new(), null) ?? field;
 
@@ -260,13 +267,13 @@ internal sealed class ProcessCell : ProcessContext, IThreadPoolWorkItem, IMailbo
         ProcessMessage? message = current;
         if (message is not null)
         {
-            current = null;
+            (current, running) = (null, message);
             MarkUsed(message);
             bool isDone = Interleaver?.Resume(message) ?? message.Resume(this);
             ambient.Restore();
             if (!isDone)
                 return;
-            runsHandler = false;
+            (runsHandler, running) = (false, null);
         }
 
         int handled = 0;
@@ -310,13 +317,14 @@ internal sealed class ProcessCell : ProcessContext, IThreadPoolWorkItem, IMailbo
             if (message.CountedBytes != 0)
                 runtime.Budget.Remove(this, message);
             handled++;
+            (running, begun) = (message, begun + 1);
             MarkUsed(message);
             Origin.Enter();
             bool isDone = Interleaver?.Run(message) ?? message.Run(this);
             ambient.RestorePlace();
             if (!isDone)
                 return false;
-            runsHandler = false;
+            (runsHandler, running) = (false, null);
         }
 
         return true;
@@ -490,7 +498,8 @@ internal sealed class ProcessCell : ProcessContext, IThreadPoolWorkItem, IMailbo
     {
         if (Ending.TryCompleteAtOnce())
             return;
-        current = MailboxSentinel.Closed;
+        current = running = MailboxSentinel.Closed;
+        begun++;
         Task completion = Ending.CompleteAsync();
         if (kind.HasEnd)
             Awaiters.Lead(completion, this);
@@ -501,7 +510,7 @@ internal sealed class ProcessCell : ProcessContext, IThreadPoolWorkItem, IMailbo
     {
         phase = ProcessPhase.Dead;
         target = null;
-        current = null;
+        current = running = null;
     }
 
     /// <summary>Takes the messages that were not run, the oldest first. In the last turn.</summary>

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics.Metrics;
 using Paxtor.Foundation;
 using Paxtor.Foundation.Boundary;
+using Paxtor.Sessions;
 
 namespace Paxtor.Processes;
 
@@ -63,6 +64,12 @@ internal static class ProcessGauges
             "{process}",
             "Actors on this node that have exited, by kind of exit reason."
         );
+        Meter.Gauge(
+            "paxtor.process.slow_method.age",
+            static () => MeasureSlowMethods(),
+            "s",
+            "Age of the oldest call of each actor method that has run on this node for over 30 s."
+        );
         CounterBaselines.Register(AddZeros);
     }
 
@@ -90,6 +97,20 @@ internal static class ProcessGauges
 
     private static IEnumerable<Measurement<long>> Measure(Func<ProcessRuntime, long> read) =>
         Nodes.Select(n => new Measurement<long>(read(n.Key), n.Value));
+
+    private static IEnumerable<Measurement<double>> MeasureSlowMethods()
+    {
+        foreach ((ProcessRuntime node, KeyValuePair<string, object?>[] tags) in Nodes)
+        {
+            foreach (
+                (string @class, SlowMethod method) in node.SlowHandlers.DistinctBy(static h => (h.Class, h.Method.Name))
+            )
+                yield return new Measurement<double>(
+                    (node.Scheduler.Time.GetUtcNow() - method.Since).TotalSeconds,
+                    [.. tags, new("paxtor.process.class", @class), new("paxtor.process.method", method.Name)]
+                );
+        }
+    }
 
     private static IEnumerable<Measurement<long>> MeasureExits()
     {

@@ -49,6 +49,21 @@ internal static partial class ProcessLogMessages
     public static partial void NotDelivered(ILogger log, long count, string whom, string reason);
 
     [LoggerMessage(
+        EventId = 306,
+        Level = LogLevel.Warning,
+        Message = "A handler of {Whom} has not returned for over {Seconds} s: {Method}. Messages that wait for the "
+            + "actor: {Waiting}. Slow handlers on this node: {Count}. Look for a wait that has no timeout."
+    )]
+    public static partial void HandlerIsSlow(
+        ILogger log,
+        string whom,
+        string method,
+        long seconds,
+        int waiting,
+        int count
+    );
+
+    [LoggerMessage(
         EventId = 309,
         Level = LogLevel.Debug,
         Message = "{Part} was left out of a {Type} that passed between nodes."

@@ -56,8 +56,7 @@ internal sealed class ProcessResources(ProcessCell cell)
         if (Scope is null)
         {
             Scope = cell.Runtime.Services!.CreateScope();
-            ScopeProcess? owner = Scope.ServiceProvider.GetService<ScopeProcess>();
-            owner?.Process = cell;
+            ScopeOwner.Set(Scope.ServiceProvider, cell.Runtime.ServiceKey, cell);
         }
 
         return Scope.ServiceProvider;

@@ -108,6 +108,19 @@ internal sealed partial class ProcessRuntime
 
     public IServiceProvider? Services { get; }
 
+    /// <summary>The name that was given to <c>AddPaxtor</c>. Empty for the unnamed node.</summary>
+    public string ServiceKey { get; init; } = "";
+
+    /// <summary>Ends the streams of web requests at a shutdown. Null on a simulated node.</summary>
+    public WebRequests? Requests { get; set; }
+
+    /// <summary>The handlers that have run for long at the last check, the oldest first.</summary>
+    public IReadOnlyList<SlowHandler> SlowHandlers
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    } = [];
+
     /// <summary>The processes, for code that is not a process.</summary>
     public IProcesses Processes { get; }
 

@@ -94,8 +94,8 @@ internal sealed class ProcessTable
         }
     }
 
-    /// <summary>Returns all processes.</summary>
-    public List<ProcessCell> Snapshot()
+    /// <summary>Returns all processes, or those that match.</summary>
+    public List<ProcessCell> Snapshot(Predicate<ProcessCell>? match = null)
     {
         List<ProcessCell> living = [];
         foreach (Chunk? chunk in Volatile.Read(ref chunks))
@@ -104,7 +104,7 @@ internal sealed class ProcessTable
                 continue;
             foreach (ref Slot slot in chunk.Slots.AsSpan())
             {
-                if (Volatile.Read(ref slot.Cell) is { } cell)
+                if (Volatile.Read(ref slot.Cell) is { } cell && match?.Invoke(cell) != false)
                     living.Add(cell);
             }
         }

@@ -232,6 +232,7 @@ public sealed class SharedDatabaseTests(PostgreSqlServer server) : IClassFixture
     private void Build(string environment = "Production", Func<CancellationToken, Task>? start = null)
     {
         HostApplicationBuilder builder = App.BuilderIn(environment, (App.Own, Address));
+        builder.Services.AddHealthChecks().AddPaxtor();
         builder.AddPaxtor(static o => o.Patient().StopTimeout = TimeSpan.FromSeconds(1)).UsePaxtorPostgreSql();
         if (start is not null)
             builder.Services.AddHostedService(_ => new Starter(start));

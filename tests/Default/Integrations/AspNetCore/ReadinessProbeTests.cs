@@ -10,19 +10,22 @@ using Paxtor.Testing;
 
 namespace Paxtor.AspNetCore.Tests;
 
-/// <summary>The manual's remedies for an existing probe that answers 503 to a degraded check.</summary>
+/// <summary>An existing probe that answers 503 to a degraded check.</summary>
 public sealed class ReadinessProbeTests
 {
     [Theory]
-    [InlineData("true", HttpStatusCode.ServiceUnavailable)]
-    [InlineData("false", HttpStatusCode.OK)]
-    public async Task FailedJob_FailsSuchAProbe_UnlessItLeavesOutPaxtorsChecks(string checks, HttpStatusCode unchanged)
+    [InlineData(true, HttpStatusCode.ServiceUnavailable)]
+    [InlineData(false, HttpStatusCode.OK)]
+    public async Task FailedJob_FailsSuchAProbe_OnlyIfItIncludesPaxtorsChecks(bool hasChecks, HttpStatusCode unchanged)
     {
         await using TestCluster cluster = new();
-        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder([$"--Paxtor:HealthChecks={checks}"]);
+        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseTestServer();
         builder.Logging.ClearProviders();
         builder.AddPaxtor();
+        IHealthChecksBuilder checks = builder.Services.AddHealthChecks();
+        if (hasChecks)
+            checks.AddPaxtor();
         builder.Services.AddTestCluster(cluster);
         builder.Services.AddClusterSingleton<Failing>("nightly", Schedule.Cron("0 2 * * *"), static options =>
         {

@@ -82,12 +82,6 @@ internal static class ProcessCalls
         caller.Call("IPaxtorTopic.PublishAsync", () =>
             Task.WhenAll(messages.GetAsyncEnumerator().MoveNextAsync().AsTask(), topic.PublishAsync(1).AsTask())
         );
-        var untilShutdown = caller.Call("IPaxtorTopic.SubscribeUntilShutdownAsync", () =>
-            topic.SubscribeUntilShutdownAsync()
-        );
-        caller.Call("IPaxtorTopic.PublishAsync", () =>
-            Task.WhenAll(untilShutdown.GetAsyncEnumerator().MoveNextAsync().AsTask(), topic.PublishAsync(2).AsTask())
-        );
         caller.Call("NameRegistry.LookupAsync", () => names.Temporary.LookupAsync(key));
         caller.Call("NameRegistry.IsAliveAsync", () => names.Temporary.IsAliveAsync(key));
         caller.Call("IProcessRegistry.WhereIsAsync", () => names.Temporary.WhereIsAsync((object)from.Name));

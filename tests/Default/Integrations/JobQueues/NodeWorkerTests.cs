@@ -6,8 +6,6 @@ namespace Paxtor.JobQueues.Tests;
 /// <summary>How many jobs a node runs, of which queues, and on which threads.</summary>
 public sealed class NodeWorkerTests : QueueCluster
 {
-    private const string Many = "Set Paxtor:MaxQueueWorkers";
-
     [Theory]
     [InlineData(1, 3)]
     [InlineData(4, 4)]
@@ -36,7 +34,6 @@ public sealed class NodeWorkerTests : QueueCluster
         }
 
         Assert.Equal(queues - 1, order.Take(queues + limit).Where(queue => queue != NameOf(0)).Distinct().Count());
-        Assert.False(Log.Has(Many));
 
         Task FillAsync(int queue) =>
             Task.WhenAll(
@@ -55,16 +52,42 @@ public sealed class NodeWorkerTests : QueueCluster
     }
 
     [Theory]
-    [InlineData(4, false)]
-    [InlineData(14, true)]
-    public async Task WithoutALimit_ManyWorkersAreReported(int otherQueues, bool isReported)
+    [InlineData(15, 10, 20)]
+    [InlineData(3, 50, 60)]
+    public async Task WithoutASetting_ANodeRunsTwentyJobs_PlusTheWorkersThatAQueueAsksFor(
+        int queues,
+        int first,
+        int all
+    )
     {
-        await StartAsync(add: services => AddQueues(services, otherQueues, limit: null));
-        await AddAsync("a");
-        (await NextAsync()).Throw("The end of the log.");
-        await Log.UntilAsync("The end of the log.");
-        Assert.Equal(isReported, Log.Has(Many));
-        Assert.Equal(isReported, Log.Has("The 15 queues of this node can run 150 jobs at once"));
+        IHost host = await StartAsync(add: services =>
+        {
+            AddQueues(services, queues, limit: null);
+            services.Configure<JobQueueOptions>(NameOf(0), options => options.Workers = first);
+        });
+        // Each queue has a job running, so that none gets a spare worker.
+        for (int queue = 0; queue < queues; queue++)
+            await FillAsync(host, queue, jobs: 1, started: 1);
+        for (int queue = 0; queue < queues; queue++)
+            await FillAsync(host, queue, jobs: 2 * (queue == 0 ? first : 10), started: 0);
+        for (int i = queues; i < all; i++)
+            await NextAsync();
+
+        await Cluster.AdvanceAsync(TimeSpan.FromSeconds(5));
+        Assert.Equal(all, (await Queues.ListAsync()).Sum(static queue => queue.Running));
+    }
+
+    [Fact]
+    public async Task WithoutASetting_SlowJobsOfTwoQueues_LeaveOneWorkerEachToTenOthers()
+    {
+        IHost host = await StartAsync(add: services => AddQueues(services, 14, limit: null));
+        await FillAsync(host, 0, jobs: 10, started: 10);
+        await FillAsync(host, 1, jobs: 10, started: 10);
+        for (int queue = 2; queue < 14; queue++)
+            await FillAsync(host, queue, jobs: 2, started: queue < 12 ? 1 : 0);
+
+        await Cluster.AdvanceAsync(TimeSpan.FromSeconds(5));
+        Assert.Equal(30, (await Queues.ListAsync()).Sum(static queue => queue.Running));
     }
 
     [Fact]
@@ -74,20 +97,15 @@ public sealed class NodeWorkerTests : QueueCluster
         Assert.Contains("Paxtor:TakesWork", e.Message);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task DedicatedThreads_KeepAHandlerOffThePool_EvenAfterAFilterThatAwaits(bool isDedicated)
+    [Fact]
+    public async Task Handler_RunsOffThePool_EvenAfterAFilterThatHasLeftItsThread()
     {
-        await StartAsync(
-            configure: o => o.UseDedicatedThreads = isDedicated,
-            add: static services => services.AddSingleton<IQueuedJobFilter, YieldingFilter>()
-        );
+        await StartAsync(add: static services => services.AddSingleton<IQueuedJobFilter, YieldingFilter>());
         PaxtorRequestContext.Set("tenant", "acme");
         await AddAsync("a");
 
         Run run = await NextAsync();
-        Assert.Equal((!isDedicated, "acme"), (run.IsOnThreadPool, run.Tenant));
+        Assert.Equal((false, "acme"), (run.IsOnThreadPool, run.Tenant));
         run.End.SetException(new FailJobException("Its exception arrives."));
         await UntilAsync("a", QueuedJobState.Failed);
     }
@@ -111,6 +129,14 @@ public sealed class NodeWorkerTests : QueueCluster
 
     private string NameOf(int queue) => $"{Name}.{queue}";
 
+    private async Task FillAsync(IHost host, int queue, int jobs, int started)
+    {
+        IJobQueue<Work> target = host.Services.GetRequiredKeyedService<IJobQueue<Work>>(NameOf(queue));
+        await Task.WhenAll(Enumerable.Range(0, jobs).Select(_ => target.EnqueueAsync(new("job"))));
+        for (int i = 0; i < started; i++)
+            await NextAsync();
+    }
+
     private void AddQueues(IServiceCollection services, int count, int? limit)
     {
         services.Configure<PaxtorOptions>(options => options.MaxQueueWorkers = limit);
@@ -122,7 +148,7 @@ public sealed class NodeWorkerTests : QueueCluster
     {
         public async ValueTask InvokeAsync(QueuedJobContext context)
         {
-            await Task.Yield();
+            await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
             await context.InvokeAsync();
         }
     }

@@ -69,7 +69,11 @@ public abstract class QueueCluster : IAsyncLifetime
     )
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.AddPaxtor(options => options.Patient().OnFatal = fatal.Enqueue);
+        builder.AddPaxtor(options =>
+        {
+            options.Patient().OnFatal = fatal.Enqueue;
+            options.OnLost = OnLost.Fence; // A Run ignores its token.
+        });
         builder.Services.AddTestCluster(Cluster, node).AddSingleton(this).AddSingleton<ILoggerFactory>(Log);
         builder.Services.Configure<HostOptions>(static options => options.ShutdownTimeout = Hour);
         builder.Services.AddJobQueue<Work, Handler>(Name, options =>

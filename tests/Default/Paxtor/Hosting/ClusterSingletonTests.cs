@@ -43,7 +43,9 @@ public sealed class ClusterSingletonTests
     public async Task Service_IsTreatedAsByAHost_AndDisposedBeforeTheOwnershipIsGivenUp()
     {
         List<string> told = [];
-        using IHost host = await StartAsync(s => s.AddSingleton(told).AddScoped<Tool>().AddClusterSingleton<Careful>());
+        using IHost host = await StartAsync(s =>
+            s.AddSingleton(told).AddScoped<Tool>().AddClusterSingleton<Careful>(typeof(Careful).FullName!)
+        );
         await Wait.UntilAsync(() => told.Contains("runs"));
         await host.StopAsync();
         Assert.Equal(
@@ -121,7 +123,7 @@ public sealed class ClusterSingletonTests
             services.AddClusterSingleton<Plain>("k", static o => o.BackOff = TimeSpan.Zero)
         );
         Assert.Throws<ArgumentOutOfRangeException>(() =>
-            services.AddClusterSingleton<Plain>("k", static o => o.MaxBackOff = TimeSpan.FromMilliseconds(1))
+            services.AddClusterSingleton<Plain>("k", static o => (o.BackOff, o.MaxBackOff) = (TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(1)))
         );
         Assert.Throws<ArgumentException>(() => services.AddClusterSingleton<Plain>(default(LockKey)));
     }

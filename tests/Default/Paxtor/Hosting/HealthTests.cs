@@ -15,6 +15,7 @@ public sealed class HealthTests
     public async Task Ready_OnlyWithQuorumAndSession_LiveAlways()
     {
         HostApplicationBuilder builder = TestHost.Builder(TestHost.InMemory());
+        builder.Services.AddHealthChecks().AddPaxtor();
         builder.AddPaxtor();
         using IHost host = builder.Build();
         Assert.Equal((HealthStatus.Healthy, HealthStatus.Unhealthy), await CheckAsync(host));
@@ -37,10 +38,57 @@ public sealed class HealthTests
     }
 
     [Fact]
+    public async Task ApplicationsOwnChecks_DoNotFailInAnOutage()
+    {
+        HostApplicationBuilder builder = TestHost.Builder(("Paxtor:Quorum", $"n1@127.0.0.1:{OwnPorts.Take()}"));
+        builder.AddPaxtor().Services.AddHealthChecks().AddCheck("own", static () => HealthCheckResult.Healthy());
+        using IHost host = builder.Build();
+        await host.StartAsync();
+        HealthReport report = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
+        Assert.Equal(["own"], report.Entries.Keys);
+        await host.StopAsync();
+    }
+
+    [Theory]
+    [InlineData(false, false, true)]
+    [InlineData(true, true, true)]
+    [InlineData(true, false, false)]
+    public async Task Voter_DoesNotStart_IfItsApplicationsChecksLeaveItOut(bool hasChecks, bool hasOwn, bool starts)
+    {
+        string voters = string.Join(
+            ',',
+            Enumerable.Range(1, 3).Select(static i => $"n{i}@127.0.0.1:{OwnPorts.Take()}")
+        );
+        using TempFolder data = new();
+        HostApplicationBuilder builder = TestHost.Builder(
+            "Development",
+            data.Path,
+            ("Paxtor:Quorum", voters),
+            ("Paxtor:Name", "n1@127.0.0.1"),
+            ("Paxtor:DataDirectory", data["n1"])
+        );
+        builder.AddPaxtor();
+        if (hasChecks)
+            builder.Services.AddHealthChecks();
+        if (hasOwn)
+            builder.Services.AddHealthChecks().AddPaxtor().AddPaxtor();
+        using IHost host = builder.Build();
+
+        Exception? error = await Record.ExceptionAsync(() => host.StartAsync());
+
+        Assert.Equal(starts, error is null);
+        if (!starts)
+            Assert.Contains("Call AddHealthChecks().AddPaxtor()", error!.Message, StringComparison.Ordinal);
+        if (hasOwn)
+            Assert.Equal((HealthStatus.Healthy, HealthStatus.Unhealthy), await CheckAsync(host));
+    }
+
+    [Fact]
     public async Task WithoutAQuorum_NotReady_AndSaysSo()
     {
         int nobody = OwnPorts.Take();
         HostApplicationBuilder builder = TestHost.Builder(("Paxtor:Quorum", $"n1@127.0.0.1:{nobody}"));
+        builder.Services.AddHealthChecks().AddPaxtor();
         builder.AddPaxtor();
         using IHost host = builder.Build();
         await host.StartAsync();
@@ -78,6 +126,7 @@ public sealed class HealthTests
     {
         TaskCompletionSource<Exception> told = new(TaskCreationOptions.RunContinuationsAsynchronously);
         HostApplicationBuilder builder = TestHost.Builder(TestHost.InMemory("Paxtor:orders"));
+        builder.Services.AddHealthChecks().AddPaxtor();
         builder.AddPaxtor("orders", o => o.OnFatal = e => told.TrySetResult(e));
         using IHost host = builder.Build();
         await host.StartAsync();
@@ -120,6 +169,7 @@ public sealed class HealthTests
             ("Paxtor:CertificateFile", file),
             ("Paxtor:AuthorityFile", file),
         ]);
+        builder.Services.AddHealthChecks().AddPaxtor();
         builder.AddPaxtor();
         using IHost host = builder.Build();
         await host.StartAsync();

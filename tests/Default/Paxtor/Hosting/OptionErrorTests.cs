@@ -8,6 +8,26 @@ namespace Paxtor.Tests.Hosting;
 /// <summary>An application has dozens of registrations, so an error in the options of one must name it.</summary>
 public sealed class OptionErrorTests
 {
+    [Theory]
+    [InlineData(false, null, null, 1, 30)]
+    [InlineData(true, null, null, 5, 3600)]
+    [InlineData(true, 7200, null, 7200, 7200)]
+    [InlineData(true, null, 2, 2, 2)]
+    [InlineData(true, null, 3600, 5, 3600)]
+    public void Delays_OfAScheduledRun_AreThoseOfAQueue(bool isScheduled, int? first, int? longest, int from, int to)
+    {
+        ClusterSingletonOptions options = new() { HasSchedule = isScheduled };
+        if (first is not null)
+            options.BackOff = TimeSpan.FromSeconds(first.Value);
+        if (longest is not null)
+            options.MaxBackOff = TimeSpan.FromSeconds(longest.Value);
+        options.Validate();
+        Assert.Equal(from, options.RetryPolicy.Delay(failures: 1, jitter: null).TotalSeconds);
+        Assert.Equal(to, options.RetryPolicy.Delay(failures: 20, jitter: null).TotalSeconds);
+        Assert.Equal(first ?? 1, options.ElectionDelays.First.TotalSeconds);
+        Assert.InRange(options.ElectionDelays.Longest.TotalSeconds, 1, first ?? 30);
+    }
+
     private static readonly Dictionary<string, Action<ClusterSingletonOptions>> WrongJobs = new()
     {
         ["OnLost"] = static o => o.OnLost = (OnLost)7,
@@ -47,8 +67,8 @@ public sealed class OptionErrorTests
     public static TheoryData<string> ActorOptions => [.. WrongActors.Keys];
 
     [Theory]
-    [InlineData(10, 30)]
-    [InlineData(300, 300)]
+    [InlineData(10, 3600)]
+    [InlineData(7200, 7200)]
     public void BackOff_RaisesAMaximumThatIsNotSet(int backOff, int expected)
     {
         using ServiceProvider services = new ServiceCollection()

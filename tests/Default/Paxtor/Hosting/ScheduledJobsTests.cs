@@ -223,6 +223,7 @@ public sealed class ScheduledJobsTests : IAsyncDisposable
         where TJob : BackgroundService
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new HostApplicationBuilderSettings());
+        builder.Services.AddHealthChecks().AddPaxtor();
         builder.AddPaxtor();
         builder.Services.AddTestCluster(cluster, name).AddSingleton<ILoggerFactory>(log).AddSingleton(gate);
         builder.Services.AddClusterSingleton<TJob>("report", Nightly, o =>

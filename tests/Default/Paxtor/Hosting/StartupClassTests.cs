@@ -86,23 +86,23 @@ public sealed class StartupClassTests
     }
 
     [Fact]
-    public void Code_WinsOverTheSection_AlsoWithADefaultValue_AndBeforeTheCall()
+    public void Code_WinsOverTheSection_AlsoWithADefaultValue_AndWhenTheCallIsRepeated()
     {
         NodeSettings settings = Read(
             static (s, _) =>
-                s.Configure<PaxtorOptions>(static o => o.Zone = "code")
+                s.AddPaxtor(static o => o.Zone = "code")
                     .AddPaxtor(static o =>
                     {
                         o.Quorum.Add(Voters);
-                        o.HealthChecks = true;
+                        o.SessionWitness = true;
                     }),
             ("Paxtor:Zone", "section"),
-            ("Paxtor:HealthChecks", "false"),
+            ("Paxtor:SessionWitness", "false"),
             ("Paxtor:OnLost", "Fence"),
             ("Paxtor:Locks:MaxKeyBytes", "500")
         );
         PaxtorOptions options = settings.Options;
-        Assert.Equal(("code", true), (options.Zone, options.HealthChecks));
+        Assert.Equal(("code", true), (options.Zone, options.SessionWitness));
         Assert.Equal((OnLost.Fence, 500), (options.OnLost, options.Locks.MaxKeyBytes));
         Assert.Empty(settings.Warnings);
     }
@@ -118,52 +118,31 @@ public sealed class StartupClassTests
     }
 
     [Fact]
-    public void SectionThatIsBoundByHand_ListsEachVoterOnce()
+    public void SectionThatIsAlsoBoundByHand_StopsTheStart()
     {
-        NodeSettings settings = Read(
+        string error = Error(
             static (s, c) => s.AddPaxtor(o => c.GetSection("Paxtor").Bind(o)),
-            ("Paxtor:Quorum:0", "a@127.0.0.1:1"),
-            ("Paxtor:Cluster", "shop")
+            ("Paxtor:Quorum:0", "a@127.0.0.1:1")
         );
-        Assert.Equal((1, "shop"), (settings.Options.Quorum.Count, settings.Cluster));
-        Assert.Empty(settings.Warnings);
-    }
-
-    [Theory]
-    [InlineData("Paxtor:Quorum", "d@127.0.0.1:4")]
-    [InlineData("Paxtor:Cluster", "other")]
-    [InlineData("Paxtor:Name", "My shop")]
-    [InlineData("Paxtor:DataDirectory", "other")]
-    [InlineData("Paxtor:Secret", "hunter2")]
-    [InlineData("ConnectionStrings:paxtor", "Quorum=d@127.0.0.1:4;Secret=hunter2")]
-    public void VotersFromCode_KeepTheDeployment_AndTheIgnoredKeyIsNamed(string key, string value)
-    {
-        NodeSettings settings = Read(AddWithVoters, (key, value));
-        Assert.Equal([Voters], settings.Options.Quorum);
-        Assert.Equal(("paxtor", null, null), (settings.Cluster, settings.DataDirectory, settings.Options.Secret));
-        string warning = Assert.Single(settings.Warnings);
-        Assert.StartsWith($"The node ignores {key}, because", warning, StringComparison.Ordinal);
-        Assert.Contains("services.AddPaxtor(configuration, ", warning, StringComparison.Ordinal);
-        Assert.DoesNotContain("hunter2", warning, StringComparison.Ordinal);
-    }
-
-    [Theory]
-    [InlineData("Paxtor:Etcd", "Endpoints")]
-    [InlineData("Paxtor:PostgreSql", "Schema")]
-    public void VotersFromCode_IgnoreTheSectionOfAnEngine(string section, string key)
-    {
-        string warning = Assert.Single(Read(AddWithVoters, ($"{section}:{key}", "other")).Warnings);
-        Assert.StartsWith($"The node ignores {section}, because", warning, StringComparison.Ordinal);
+        Assert.Contains("lists the voter a@127.0.0.1 twice", error, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void VotersFromCode_ThatNeedTheSection_FailWithTheRemedy()
+    public void VotersFromCode_GetTheRestOfTheSection_AndTheCallbackRunsOnce()
     {
-        string error = Error(
-            static (s, _) => s.AddPaxtor(static o => o.Quorum.Add("single")),
-            ("Paxtor:DataDirectory", "data")
+        int calls = 0;
+        NodeSettings settings = Read(
+            (s, _) =>
+                s.AddPaxtor(o =>
+                {
+                    calls++;
+                    o.Quorum.Add(Voters);
+                }),
+            ("Paxtor:Cluster", "shop"),
+            ("Paxtor:Name", "web@localhost")
         );
-        Assert.Contains("services.AddPaxtor(configuration, ", error, StringComparison.Ordinal);
+        Assert.Equal(("shop", "web@localhost", 1), (settings.Cluster, settings.Name, calls));
+        Assert.Empty(settings.Warnings);
     }
 
     [Theory]
@@ -202,10 +181,6 @@ public sealed class StartupClassTests
         Assert.Equal(
             "",
             Read(static (s, c) => s.AddPaxtor(c.GetSection("Own")).AddPaxtor(static _ => { }), settings).Zone
-        );
-        Assert.Equal(
-            "",
-            Read(static (s, c) => AddWithVoters(s.AddPaxtor("x", c.GetSection("Paxtor")), c), settings).Zone
         );
     }
 

@@ -17,9 +17,11 @@ internal sealed class Instance : IAsyncDisposable
             voter.Configure(o);
             // Owners have two fifths of it to stop.
             o.SessionMargin = TimeSpan.FromSeconds(settings.Contains(ShortMargin) ? 1 : 25);
+            o.SessionGrace ??= TimeSpan.Zero;
             o.OnFatal = e => fatal.TrySetResult(e);
         });
         builder.Services.AddSingleton(desk).Configure<HostOptions>(static o => o.ShutdownTimeout = Wait.Limit);
+        builder.Services.AddHealthChecks().AddPaxtor();
         add(builder.Services);
         Host = builder.Build();
     }

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
+using Paxtor.Node;
 using Paxtor.Tests.Hosting;
 
 namespace Paxtor.Tests.Lifetime;
@@ -72,8 +72,6 @@ public sealed class LostSessionTests : IAsyncLifetime
             }
 
             await work.TurnAsync(1);
-            bool isOverridden = node == "Fence" && ends && owner is "singleton" or "job" or "class";
-            Assert.Equal(isOverridden, host.Log.Has("Paxtor:OnLost is Fence, but"));
             Assert.Equal((owner, ends), (owner, await IsTerminatedByLossAsync(host)));
             work.Finish();
         }
@@ -190,27 +188,13 @@ public sealed class LostSessionTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("actor", null, "Production", true)]
-    [InlineData("singleton", null, "Production", true)]
-    [InlineData("actor", "Fence", "Production", false)]
-    [InlineData("actor", "FailFast", "Production", false)]
-    [InlineData("actor", null, "Development", false)]
-    [InlineData("topic", null, "Production", false)]
-    [InlineData("locks", null, "Production", false)]
-    public async Task Start_NamesTheChoice_OnlyWhereItIsOpen(
-        string owner,
-        string? onLost,
-        string environment,
-        bool logs
-    )
+    [InlineData("actor", 10)]
+    [InlineData("singleton", 10)]
+    [InlineData("topic", 0)]
+    [InlineData("locks", 0)]
+    public void EmbeddedEngine_GivesTheGrace_ToNodesThatRunTheApplicationsWork(string owner, int seconds)
     {
-        HostApplicationBuilder builder = TestHost.Builder(
-            environment,
-            null,
-            [.. TestHost.InMemory(), ("Paxtor:OnLost", onLost ?? "")]
-        );
-        builder.AddPaxtor().Services.AddSingleton(desk);
-        desk.Finish();
+        HostApplicationBuilder builder = TestHost.Builder(("Paxtor:Quorum", voter.Address)).AddPaxtor();
         if (owner == "actor")
             builder.Services.AddProcess<Clerk>();
         if (owner == "singleton")
@@ -218,9 +202,8 @@ public sealed class LostSessionTests : IAsyncLifetime
         if (owner == "topic")
             builder.Services.AddPaxtorTopic<string>("news");
         using IHost host = builder.Build();
-        await host.StartAsync();
-        Assert.Equal(logs ? 1 : 0, host.Services.GetRequiredService<TestLog>().CountOf("Paxtor:OnLost is not set"));
-        await host.StopAsync();
+        NodeSettings settings = NodeSettings.Read(host.Services.GetRequiredService<IOptions<PaxtorOptions>>().Value);
+        Assert.Equal(seconds, settings.Session.Grace.TotalSeconds);
     }
 
     [Theory]
@@ -231,23 +214,6 @@ public sealed class LostSessionTests : IAsyncLifetime
         await using Instance host = new(voter, desk, static _ => { }, ("Paxtor:OnLost", onLost));
         var error = await Assert.ThrowsAsync<OptionsValidationException>(() => host.Host.StartAsync());
         Assert.Matches("Paxtor:OnLost .*expected Fence or FailFast", error.Message);
-    }
-
-    [Fact]
-    public async Task HealthChecks_CanBeLeftOut_SoThatAnOutageFailsNoProbe()
-    {
-        await using TestVoter absent = new();
-        await using Instance host = new(
-            absent,
-            desk,
-            static s => s.AddClusterSingleton<Chore>("k"),
-            ("Paxtor:HealthChecks", "false")
-        );
-        // As MapHealthChecks does, before the start.
-        HealthCheckService health = host.Host.Services.GetRequiredService<HealthCheckService>();
-        await host.Host.StartAsync();
-        HealthReport report = await health.CheckHealthAsync();
-        Assert.Empty(report.Entries);
     }
 
     /// <summary>The node's other locks are freed once no owner can terminate the process.</summary>

@@ -167,6 +167,7 @@ public sealed class TakesWorkTests : IAsyncDisposable
             .Builder([.. TestHost.InMemory(), ("Paxtor:TakesWork", "false")])
             .AddPaxtor();
         builder.Services.AddProcess<Clerk>().AddClusterSingleton<Chore>("job", Chore.Once);
+        builder.Services.AddHealthChecks().AddPaxtor();
         using IHost host = builder.Build();
         await host.StartAsync();
         Assert.True((await NodeOf(host).Locks.AcquireAsync("k", Wait.Limit)).IsHeld);

@@ -116,7 +116,7 @@ public sealed class OwnersStopFirstTests
         await using PaxtorNode node = await SingleAsync(static o => o.SessionCrashDelay = TimeSpan.FromSeconds(29.5));
         await using LockHandle held = await node.Locks.AcquireAsync("k", Wait.Limit);
         Coordination.LeaseId lease = node.LockService!.Sessions.Valid!.Lease;
-        Assert.Equal(TimeSpan.FromSeconds(150), await node.OnStoreAsync(store => store.KeepAliveAsync(lease)));
+        Assert.Equal(TimeSpan.FromSeconds(120 + 10 + 30), await node.OnStoreAsync(store => store.KeepAliveAsync(lease)));
     }
 
     [Fact]
@@ -159,7 +159,7 @@ public sealed class OwnersStopFirstTests
                     allBegun.SetResult();
                 allBegun.Task.Wait(Wait.Limit * 2);
             });
-        await node.Admin.RaiseTokensAsync(1_000_000);
+        await node.Admin.RaiseTokensAsync(held.Max(static h => h.Token) + 1_000_000);
         await allBegun.Task.WaitAsync(Wait.Limit);
         Assert.Equal(0, early);
         GC.KeepAlive(held);

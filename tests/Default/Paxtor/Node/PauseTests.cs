@@ -249,7 +249,7 @@ public sealed class PauseSettingTests
     {
         Assert.SkipWhen(Debugger.IsAttached, "A debugger changes the default.");
         PaxtorOptions options = new() { SurvivePauses = setting, IsDevelopment = isDevelopment };
-        PauseSetting read = PauseSetting.Read(options, isSingle, AccessRole.Operator);
+        PauseSetting read = PauseSetting.Read(options, isSingle, [], AccessRole.Operator, TimeSpan.Zero);
         Assert.Equal(
             (survives, TimeSpan.FromSeconds(seconds), awaitsOthers),
             (read.Reason is not null, read.Allowance, read.AwaitsOthers)
@@ -260,7 +260,7 @@ public sealed class PauseSettingTests
     public void Member_AsksForNoLongerLeaseThanVotersGrant()
     {
         PaxtorOptions options = new() { SurvivePauses = true, SessionCrashDelay = TimeSpan.FromSeconds(1.5) };
-        Assert.Equal(TimeSpan.FromSeconds(3588), PauseSetting.Read(options, false, AccessRole.Member).Allowance);
+        Assert.Equal(TimeSpan.FromSeconds(3588), PauseSetting.Read(options, false, [], AccessRole.Member, TimeSpan.Zero).Allowance);
     }
 
     [Fact]

@@ -8,6 +8,7 @@ using Paxtor.Foundation.Loop;
 using Paxtor.Hosting;
 using Paxtor.Loop;
 using Paxtor.Node;
+using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Formation;
 using Paxtor.Quorum.Storage;
 using Paxtor.Transport;
@@ -17,7 +18,7 @@ namespace Paxtor.Tests.Node;
 public sealed class VoterMemoryTests : IDisposable
 {
     private const long MiB = 1 << 20;
-    private const string Warning = "can run out of memory";
+    private const string Warning = "is short of memory";
     private const string Remedy = "needs a heap of 2304 MiB, or a container limit of 3072 MiB";
 
     private readonly TestLog log = new();
@@ -44,7 +45,7 @@ public sealed class VoterMemoryTests : IDisposable
         // On a busy machine, the check may report a starved thread pool first.
         HealthCheckResult health = await Wait.ForAsync(
             () => ReadyAsync(node),
-            static result => result.Description?.Contains("the limit is 384 MiB", StringComparison.Ordinal) == true
+            static result => result.Description?.Contains("heap limit of 384 MiB", StringComparison.Ordinal) == true
         );
         Assert.Equal(HealthStatus.Degraded, health.Status);
         Assert.Contains(Remedy, health.Description, StringComparison.Ordinal);
@@ -58,10 +59,77 @@ public sealed class VoterMemoryTests : IDisposable
         await UntilHealthAsync(node, HealthStatus.Healthy);
     }
 
+    [Fact]
+    public async Task Store_GrowsOnlyAsFarAsItsSmallestVoterAllows()
+    {
+        string[] voters = [.. Enumerable.Range(1, 3).Select(static i => $"n{i}@127.0.0.1:{OwnPorts.Take()}")];
+        await using PaxtorNode first = await StartAsync(1, heapMiB: 4096);
+        await using PaxtorNode second = await StartAsync(2, heapMiB: 4096);
+        await using (PaxtorNode small = await StartAsync(3, heapMiB: 96))
+        {
+            await Task.WhenAll(((PaxtorNode[])[first, second, small]).Select(UntilCapacityIsKnownAsync));
+            await FillAsync(first, states: 16);
+        }
+
+        // The voter may be down because it has run out of memory.
+        await first.Locks.AcquireAsync("has a leader").WaitAsync(Wait.Limit);
+        var refusal = await Assert.ThrowsAsync<InvalidStoreRequestException>(() => PutStateAsync(first, 16));
+        Assert.Contains("memory of the voter n3@127.0.0.1", refusal.Message, StringComparison.Ordinal);
+
+        Task<PaxtorNode> StartAsync(int number, long heapMiB)
+        {
+            PaxtorOptions options = Single();
+            options.Quorum[0] = string.Join(',', voters);
+            (options.Name, options.DataDirectory) = ($"n{number}@127.0.0.1", folder[$"n{number}"]);
+            options.HeapLimitBytes = heapMiB * MiB;
+            return PaxtorNode.StartAsync(options);
+        }
+
+        // All voters tell the share for actors that they would apply as the leader.
+        static Task UntilCapacityIsKnownAsync(PaxtorNode node) =>
+            Wait.UntilAsync(() =>
+                node.OnStoreAsync<bool>(static store =>
+                    new(
+                        ((QuorumStore)store)
+                            .Voters.ToArray()
+                            .All(static v => v.Status.NameBytesMax is > 0 and <= 24 * MiB)
+                    )
+                )
+            );
+    }
+
+    [Fact]
+    public async Task StoreThatIsLargerThanTheHeapAllows_StillOpens_Works_AndShrinks()
+    {
+        await using (PaxtorNode large = await PaxtorNode.StartAsync(Single()))
+        {
+            await UntilHealthAsync(large, HealthStatus.Healthy);
+            await FillAsync(large, states: 36);
+        }
+
+        PaxtorOptions options = Single();
+        options.HeapLimitBytes = 96 * MiB;
+        options.Processes.Add<NeverReplies>();
+        await using PaxtorNode node = await PaxtorNode.StartAsync(options);
+
+        await using LockHandle held = await node.Locks.AcquireAsync("a").WaitAsync(Wait.Limit);
+        ProcessRef actor = node.Names.Name("actor", ProcessSpec.For<NeverReplies>());
+        using CancellationTokenSource over = new();
+        Task call = node.Processes.Get<INeverReplies>(actor).WaitAsync(over.Token).AsTask();
+        await Wait.UntilAsync(async () => await node.Names.LookupAsync(actor) is not null);
+        await over.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => call);
+        await PutStateAsync(node, 0);
+        var refusal = await Assert.ThrowsAsync<InvalidStoreRequestException>(() => PutStateAsync(node, 36));
+        Assert.Contains("memory of the voter n1@127.0.0.1", refusal.Message, StringComparison.Ordinal);
+        await CommitAsync(node, Operation.Delete(KeyRange.Prefix(WellKnownKeys.NameStatePrefix)));
+        await PutStateAsync(node, 36);
+    }
+
     [Theory]
-    [InlineData(96, 15, false)] // A nearly empty store is healthy with any heap.
-    [InlineData(384, 15, false)] // A container of 512 MiB.
-    [InlineData(384, 16, true)]
+    [InlineData(96, 12, false)] // A nearly empty store is healthy with any heap.
+    [InlineData(384, 12, false)] // A container of 512 MiB.
+    [InlineData(384, 13, true)]
     [InlineData(512, 38, false)]
     [InlineData(512, 39, true)] // That heap holds 64 MiB.
     [InlineData(2303, 400, true)]
@@ -81,7 +149,11 @@ public sealed class VoterMemoryTests : IDisposable
         foreach (long storeMiB in (long[])[39, 37, 39, 37, 60])
             memory.Check(storeMiB * MiB, keys: 1000);
         Assert.Single(log.Entries);
-        Assert.Contains("holds 60 MiB, which can need a heap of 496 MiB", memory.Problem, StringComparison.Ordinal);
+        Assert.Contains(
+            "holds 60 MiB, and with a heap limit of 512 MiB, states can grow only up to 64 MiB",
+            memory.Problem,
+            StringComparison.Ordinal
+        );
     }
 
     [Fact]
@@ -91,7 +163,7 @@ public sealed class VoterMemoryTests : IDisposable
         memory.Check(200 * MiB, keys: 1000);
         Assert.Null(memory.Problem);
         memory.Check(200 * MiB, keys: 2 << 20);
-        Assert.Contains("holds 200 MiB, which can need a heap of 1536 MiB", memory.Problem, StringComparison.Ordinal);
+        Assert.Equal((true, 1536 * MiB), (memory.IsLow, memory.NeededBytes));
     }
 
     [Fact]
@@ -139,6 +211,15 @@ public sealed class VoterMemoryTests : IDisposable
 
     private static Task<TransactionResult> CommitAsync(PaxtorNode node, Operation operation) =>
         node.OnStoreAsync(store => store.CommitAsync(Transaction.Of(operation)));
+
+    private static async Task FillAsync(PaxtorNode node, int states)
+    {
+        for (int i = 0; i < states; i++)
+            await PutStateAsync(node, i);
+    }
+
+    private static Task<TransactionResult> PutStateAsync(PaxtorNode node, int number) =>
+        CommitAsync(node, Operation.Put(WellKnownKeys.NameStatePrefix.Append($"{number}"), new byte[1_000_000]));
 
     private static Task UntilHealthAsync(PaxtorNode node, HealthStatus status) =>
         Wait.UntilAsync(async () => (await ReadyAsync(node)).Status == status);

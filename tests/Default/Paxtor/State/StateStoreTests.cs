@@ -97,7 +97,7 @@ public sealed class StateStoreTests
         await using Nodes nodes = await StartAsync(store, store);
         ILedger ledger = nodes["a"].Names.Get<ILedger>("ada", Deadlines.PatientCalls);
         await ledger.AddAsync("one");
-        const long greater = 1L << 41;
+        const long greater = 1L << 52;
         await store.OpenAsync(Ada, greater);
         await Assert.ThrowsAsync<CallInterruptedException>(async () => await ledger.AddAsync("two"));
         // As after a change of the coordination store, whose tokens begin again.

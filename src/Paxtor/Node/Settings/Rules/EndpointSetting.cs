@@ -97,9 +97,19 @@ internal static class EndpointSetting
         bool hasServers = options.Engine is not null || member.Listed.Any();
         if (options.Sources.ConnectionKey is null && (options.Backplane is null || !hasServers))
             return null;
+        return FreePort.Towards(ReadServerHosts(options, member, origin));
+    }
+
+    /// <summary>Returns the hosts of the listed voters, or of the engine's servers.</summary>
+    public static IEnumerable<string> ReadServerHosts(
+        PaxtorOptions options,
+        MembershipSetting member,
+        SettingOrigin origin
+    )
+    {
         if (options.Engine is null)
-            return FreePort.Towards(member.Listed.Select(static voter => Split(voter.Endpoint).Host.Trim('[', ']')));
-        return FreePort.Towards(SettingText.Split(origin.Entries).Select(HostOfUrl));
+            return member.Listed.Select(static voter => Split(voter.Endpoint).Host.Trim('[', ']'));
+        return options.Engine.ReadHosts() ?? SettingText.Split(origin.Entries).Select(HostOfUrl);
     }
 
     private static string HostOfUrl(string url) =>

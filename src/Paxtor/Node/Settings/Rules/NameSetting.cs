@@ -8,7 +8,7 @@ using Paxtor.Transport;
 
 namespace Paxtor.Node;
 
-/// <summary>Reads and checks <see cref="PaxtorOptions.Cluster"/> and <see cref="PaxtorOptions.Name"/>.</summary>
+/// <summary>Reads and checks the names of the cluster, the application and the node.</summary>
 internal static class NameSetting
 {
     public static string ReadCluster(PaxtorOptions options)
@@ -20,6 +20,17 @@ internal static class NameSetting
                     + "letters, digits, '-', '_' or '.', the same on every node."
             );
         return cluster;
+    }
+
+    public static string ReadApplication(PaxtorOptions options)
+    {
+        const int MaxChars = 200;
+        string application = TypedText.Unpad(options.Application) ?? "";
+        if (application.Length > MaxChars)
+            throw new PaxtorConfigurationException(
+                $"Paxtor:Application has {application.Length} characters: set it to a name of at most {MaxChars}."
+            );
+        return application;
     }
 
     public static string ReadName(PaxtorOptions options, string? dataDirectory, bool isVoter)
@@ -50,10 +61,12 @@ internal static class NameSetting
         // A hyphen and eight hex digits.
         const int SuffixChars = 9;
         string program = ToNamePart(Assembly.GetEntryAssembly()?.GetName().Name ?? "node");
-        string host = ToNamePart(Dns.GetHostName());
         string digits = isVoter ? "" : "-" + Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(4));
-        return $"{program[..Math.Min(program.Length, NodeName.MaxNameChars - SuffixChars)]}{digits}@{host}";
+        return $"{program[..Math.Min(program.Length, NodeName.MaxNameChars - SuffixChars)]}{digits}@{MachineName()}";
     }
+
+    /// <summary>Returns the host in the default name of this machine's nodes.</summary>
+    public static string MachineName() => ToNamePart(Dns.GetHostName());
 
     private static string ToNamePart(string text)
     {

@@ -17,27 +17,16 @@ internal static class OnLostSetting
         return onLost;
     }
 
-    /// <summary>Whether a singleton or a virtual actor can terminate the process.</summary>
-    public static bool MayTerminate(PaxtorOptions options)
+    /// <summary>Whether an actor, a singleton or a queued job of the application can terminate the process.</summary>
+    public static bool MayTerminate(PaxtorOptions options, ProcessDeclarations declarations)
     {
         if (!options.TakesWork)
             return false;
-        IEnumerable<DeclaredClass> classes = options.Processes.Classes.Values.Where(static c =>
-            c.Type != typeof(Supervisor)
-        );
+        ProcessDeclaration[] classes = [.. declarations.OfApplication];
         // On such a node, an actor with options of its own does not inherit Fence from its class.
         if (options.OnLost != OnLost.Fence)
-            return classes.Any() || options.SingletonChoices.Exists(static c => c != OnLost.Fence);
-        return classes.Any(static c => c.Names.ChosenOnLost == OnLost.FailFast)
-            || options.SingletonChoices.Contains(OnLost.FailFast);
+            return classes.Length > 0 || options.Work.Exists(static work => work.OnLost != OnLost.Fence);
+        return classes.Any(static declared => declared.Names.ChosenOnLost == OnLost.FailFast)
+            || options.Work.Exists(static work => work.OnLost == OnLost.FailFast);
     }
-
-    /// <summary>Whether the application has <see cref="OnLost.FailFast"/> owners, but not the setting.</summary>
-    public static bool IsUndecided(PaxtorOptions options, ProcessDeclarations declarations) =>
-        options is { OnLost: null, TakesWork: true }
-        && (
-            declarations.All.Any(static d =>
-                !d.IsBuiltIn && d.Type != typeof(Supervisor) && d.Names.OnLost == OnLost.FailFast
-            ) || options.SingletonChoices.Exists(static c => c != OnLost.Fence)
-        );
 }

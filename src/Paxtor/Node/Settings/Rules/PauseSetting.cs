@@ -15,27 +15,41 @@ internal sealed record PauseSetting(string? Reason, TimeSpan Allowance, bool Awa
 
     public static readonly TimeSpan LongestPause = TimeSpan.FromHours(2);
 
+    /// <summary>Whether the node has chosen it, and so gives it up in a cluster with other machines.</summary>
+    public bool IsAutomatic { get; init; }
+
     /// <param name="options">The settings, with times that are checked.</param>
     /// <param name="isSingle">Whether they make the node the only voter.</param>
+    /// <param name="servers">The hosts of the store.</param>
     /// <param name="role">The role of the node's credential.</param>
-    public static PauseSetting Read(PaxtorOptions options, bool isSingle, AccessRole role)
+    /// <param name="grace">The node's grace.</param>
+    public static PauseSetting Read(
+        PaxtorOptions options,
+        bool isSingle,
+        IEnumerable<string> servers,
+        AccessRole role,
+        TimeSpan grace
+    )
     {
         bool isDevelopment = options.IsDevelopment ?? ((isSingle && Debugger.IsAttached) || IsDevelopmentProcess());
         if (!(options.SurvivePauses ?? isDevelopment))
             return Off;
+        // A laptop that stops at a breakpoint, or leaves the network, would block the locks of a shared cluster.
+        if (options.SurvivePauses is null && !servers.All(ThisMachine.Is))
+            return Off;
         string? reason =
             options.SurvivePauses is true ? "Paxtor:SurvivePauses is set"
             : isSingle ? "it is the only voter, in development"
-            : Debugger.IsAttached ? "it runs under a debugger, in development"
+            : Debugger.IsAttached || options.IsDebugged ? "it runs under a debugger, in development"
             : IsUnderAspire() ? "it runs under Aspire, in development"
             : null;
-        TimeSpan lease = options.SessionTimeToLive + options.SessionCrashDelay + TimingSetting.Grace(options);
+        TimeSpan lease = options.SessionTimeToLive + options.SessionCrashDelay + grace;
         TimeSpan allowance =
             reason is null || isSingle ? TimeSpan.Zero
             : role == AccessRole.Operator || options.Engine is not null ? LongestPause
             // The voters give other roles no lease beyond that.
             : TimeSpan.FromSeconds(Math.Max(0, Math.Floor((TimingSetting.LargestTimeToLive - lease).TotalSeconds)));
-        return new PauseSetting(reason, allowance, AwaitsOthers: true);
+        return new PauseSetting(reason, allowance, AwaitsOthers: true) { IsAutomatic = options.SurvivePauses is null };
     }
 
     /// <summary>A program without a host has no environment, but may have the variable.</summary>

@@ -7,8 +7,8 @@ internal static class QueueSetting
     {
         if (options.MaxQueueWorkers < 1)
             throw new PaxtorConfigurationException(
-                $"Paxtor:MaxQueueWorkers is {options.MaxQueueWorkers}. Set it to at least 1, or remove it for no "
-                    + "limit. For a node that runs no jobs, set Paxtor:TakesWork to false."
+                $"Paxtor:MaxQueueWorkers is {options.MaxQueueWorkers}. Set it to at least 1, or remove it for the "
+                    + "default. For a node that runs no jobs, set Paxtor:TakesWork to false."
             );
     }
 }

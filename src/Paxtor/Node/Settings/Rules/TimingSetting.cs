@@ -107,13 +107,10 @@ internal static class TimingSetting
     }
 
     /// <summary>Returns the checked grace or its default, within what the longest lease leaves for it.</summary>
-    public static TimeSpan Grace(PaxtorOptions options)
+    public static TimeSpan Grace(PaxtorOptions options, bool mayTerminate)
     {
         // A short TTL asks for fast takeovers.
-        bool isNeeded =
-            OnLostSetting.MayTerminate(options)
-            && options.SessionTimeToLive >= DefaultGrace
-            && options.Engine is { SharesServers: true };
+        bool isNeeded = mayTerminate && options.SessionTimeToLive >= DefaultGrace;
         TimeSpan grace = options.SessionGrace ?? (isNeeded ? DefaultGrace : TimeSpan.Zero);
         Require(grace.TotalMinutes is >= 0 and <= 10, "SessionGrace", grace, "it must be between zero and ten minutes");
         int room = (int)(LargestTimeToLive - options.SessionTimeToLive - options.SessionCrashDelay).TotalSeconds;

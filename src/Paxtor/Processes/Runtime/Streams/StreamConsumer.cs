@@ -16,6 +16,7 @@ internal abstract class StreamConsumer<TItem> : IAsyncEnumerator<TItem>
     private NextItem? waiting;
     private Exception? error;
     private bool opened;
+    private CancellationTokenRegistration shutdown;
 
     /// <summary>Whether the producer has sent its last item.</summary>
     private volatile bool ended;
@@ -67,6 +68,7 @@ internal abstract class StreamConsumer<TItem> : IAsyncEnumerator<TItem>
         {
             opened = true;
             Open();
+            shutdown = Runtime.Requests?.WhenOverdue(Abort) ?? default;
         }
 
         int grant = 0;
@@ -104,6 +106,7 @@ internal abstract class StreamConsumer<TItem> : IAsyncEnumerator<TItem>
     public ValueTask DisposeAsync()
     {
         Close();
+        shutdown.Unregister();
         linked?.Dispose();
         return ValueTask.CompletedTask;
     }
@@ -192,6 +195,20 @@ internal abstract class StreamConsumer<TItem> : IAsyncEnumerator<TItem>
             Close();
             return e;
         }
+    }
+
+    /// <summary>It throws, since a response that merely ended would look complete.</summary>
+    private void Abort()
+    {
+        if (!IsWanted)
+            return;
+        OnEnd(
+            new OperationCanceledException(
+                "The stream of an actor was ended, because the host is shutting down and has waited "
+                    + $"{WebRequests.Patience.TotalSeconds} s for the web request that reads it."
+            )
+        );
+        Cancel();
     }
 
     private void Close()

@@ -54,7 +54,10 @@ public sealed class GraceSettingTests
     public void DebuggedMember_AddsAsMuchAsAnOperator()
     {
         PaxtorOptions options = new PaxtorOptions { SurvivePauses = true }.UsePostgreSql(Shop);
-        Assert.Equal(PauseSetting.LongestPause, PauseSetting.Read(options, false, AccessRole.Member).Allowance);
+        Assert.Equal(
+            PauseSetting.LongestPause,
+            PauseSetting.Read(options, false, [], AccessRole.Member, TimeSpan.Zero).Allowance
+        );
     }
 
     private sealed class Idle : BackgroundService

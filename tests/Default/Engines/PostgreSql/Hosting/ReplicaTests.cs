@@ -68,6 +68,7 @@ public sealed class ReplicaTests(PostgreSqlServer server)
     public void Actors_WithASecret_ListenBeyondThisMachine()
     {
         HostApplicationBuilder builder = Builder((Own, Shop), ("Paxtor:Secret", ClusterSecret.New().Reveal()));
+        builder.Services.AddHealthChecks().AddPaxtor();
         builder.AddPaxtor().UsePaxtorPostgreSql().Services.AddProcess<Replicated>();
         bool hasNetwork = System.Net.NetworkInformation.NetworkInterface.GetIsNetworkAvailable();
         Assert.Equal(hasNetwork, !IPAddress.IsLoopback(IPEndPoint.Parse(builder.Settings().Listen!).Address));
@@ -108,6 +109,7 @@ public sealed class ReplicaTests(PostgreSqlServer server)
             ("Paxtor:Processes:CallTimeout", $"{TestOptions.RequestTimeout}"),
             ("Paxtor:SessionTimeToLive", $"{TestOptions.SessionTimeToLive}")
         );
+        builder.Services.AddHealthChecks().AddPaxtor();
         builder.AddPaxtor().UsePaxtorPostgreSql();
         add?.Invoke(builder.Services);
         IHost host = builder.Build();

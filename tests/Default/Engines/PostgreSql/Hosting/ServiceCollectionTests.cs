@@ -68,20 +68,20 @@ public sealed class ServiceCollectionTests
         Assert.Equal("shop", settings.Cluster);
     }
 
-    /// <summary>In another schema, the node would share no locks with those of an earlier release.</summary>
+    /// <summary>Otherwise it would share no locks with the nodes that are added to a builder.</summary>
     [Fact]
-    public void EngineFromTheCallback_KeepsItsSchema_AndGetsTheOtherSettings()
+    public void EngineFromTheCallback_GetsTheWholeSection()
     {
         HostApplicationBuilder builder = Builder(
             (Own, Shop),
             ("Paxtor:PostgreSql:Schema", "locks"),
-            ("Paxtor:OnLost", "Fence")
+            ("Paxtor:Cluster", "shop")
         );
         builder.Services.AddPaxtor(static o => o.UsePostgreSql(Shop));
         NodeSettings settings = builder.Settings();
-        Assert.Equal(["127.0.0.1:1/shop (schema paxtor)"], settings.Origin.Entries);
-        Assert.Equal(OnLost.Fence, settings.Options.OnLost);
-        Assert.StartsWith("The node ignores Paxtor:PostgreSql, because", Assert.Single(settings.Warnings));
+        Assert.Equal(["127.0.0.1:1/shop (schema locks)"], settings.Origin.Entries);
+        Assert.Equal("shop", settings.Cluster);
+        Assert.Empty(settings.Warnings);
     }
 
     [Theory]

@@ -24,6 +24,7 @@ internal sealed class RunningCluster : IAsyncDisposable
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new() { EnvironmentName = "Production" });
         builder.WebHost.UseTestServer();
         builder.Services.AddRouting();
+        builder.Services.AddHealthChecks().AddPaxtor();
         builder.AddPaxtor(options =>
         {
             options.Name = "n1@127.0.0.1";

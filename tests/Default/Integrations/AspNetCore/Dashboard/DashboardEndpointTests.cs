@@ -4,6 +4,7 @@ using System.Net.Http.Json;
 using System.Security.Claims;
 using System.Text.Json;
 using Microsoft.AspNetCore.Authentication;
+using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.TestHost;
@@ -46,7 +47,7 @@ public sealed class DashboardEndpointTests : IAsyncLifetime
         using HttpResponseMessage refused = await closed.GetAsync("/paxtor/");
         Assert.Equal(HttpStatusCode.Forbidden, refused.StatusCode);
         Assert.Equal("text/plain; charset=utf-8", refused.Content.Headers.ContentType?.ToString());
-        Assert.Contains("RequireAuthorization()", await refused.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.Contains("pass a policy or a role", await refused.Content.ReadAsStringAsync(), StringComparison.Ordinal);
 
         HttpClient open = await StartAsync("Production", static app =>
             app.MapPaxtorDashboard(configure: static o => o.RoleOf = static _ => DashboardRole.Viewer)
@@ -84,7 +85,7 @@ public sealed class DashboardEndpointTests : IAsyncLifetime
     {
         HttpClient client = await StartAsync(
             "Production",
-            static app => app.MapPaxtorDashboard().RequireAuthorization(),
+            static app => app.MapPaxtorDashboard().RequireAuthorization(static p => p.RequireUserName("ada")),
             static services =>
                 services
                     .AddAuthorization()
@@ -98,12 +99,46 @@ public sealed class DashboardEndpointTests : IAsyncLifetime
         Assert.Contains("requires the role Member", await MessageOf(answer), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("signed in", HttpStatusCode.Forbidden)]
+    [InlineData("signed in to the group", HttpStatusCode.Forbidden)]
+    [InlineData("scheme", HttpStatusCode.Forbidden)]
+    [InlineData("named policy", HttpStatusCode.OK)]
+    [InlineData("policy of the group", HttpStatusCode.OK)]
+    public async Task SignedInUser_NeedsAPolicy(string rule, HttpStatusCode expected)
+    {
+        HttpClient client = await StartAsync(
+            "Production",
+            app =>
+                _ = rule switch
+                {
+                    "signed in" => app.MapPaxtorDashboard().RequireAuthorization(),
+                    "signed in to the group" => app.MapGroup("").RequireAuthorization().MapPaxtorDashboard(),
+                    "scheme" => app.MapPaxtorDashboard()
+                        .RequireAuthorization(new AuthorizeAttribute { AuthenticationSchemes = "test" }),
+                    "named policy" => app.MapPaxtorDashboard().RequireAuthorization("staff"),
+                    _ => app.MapGroup("").RequireAuthorization("staff").MapPaxtorDashboard(),
+                },
+            static services =>
+                services
+                    .AddAuthorization(static o => o.AddPolicy("staff", static p => p.RequireUserName("ada")))
+                    .AddAuthentication("test")
+                    .AddScheme<AuthenticationSchemeOptions, AdaIsHere>("test", null)
+        );
+        using HttpResponseMessage answer = await client.GetAsync("/paxtor/");
+        Assert.Equal(expected, answer.StatusCode);
+    }
+
     [Fact]
     public async Task AllowAnonymous_OpensNothing()
     {
         HttpClient client = await StartAsync(
             "Production",
-            static app => app.MapGroup("").AllowAnonymous().MapPaxtorDashboard().RequireAuthorization(),
+            static app =>
+                app.MapGroup("")
+                    .AllowAnonymous()
+                    .MapPaxtorDashboard()
+                    .RequireAuthorization(static p => p.RequireRole("ops")),
             static services => services.AddAuthorization().AddAuthentication()
         );
         using HttpResponseMessage answer = await client.GetAsync("/paxtor/");

@@ -98,6 +98,7 @@ public abstract class BackplaneCluster : IAsyncDisposable
     protected IHost Build(string node, Action<ISignalRServerBuilder>? configure = null, string backplane = "signalr")
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddHealthChecks().AddPaxtor();
         builder.AddPaxtor(static options => options.Patient().StopTimeout = Wait.Limit);
         builder.Services.AddTestCluster(Cluster, node).AddSingleton<ILoggerFactory>(Log);
         ISignalRServerBuilder signalR = builder.Services.AddSignalR().AddPaxtorBackplane(backplane);
@@ -129,6 +130,7 @@ public abstract class BackplaneCluster : IAsyncDisposable
             }.Patient()
         );
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Services.AddHealthChecks().AddPaxtor();
         builder.AddPaxtor(options =>
         {
             options.Name = $"{node}@127.0.0.1";

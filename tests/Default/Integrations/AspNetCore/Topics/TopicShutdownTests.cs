@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -11,16 +12,44 @@ using Paxtor.Testing;
 
 namespace Paxtor.AspNetCore.Tests.Topics;
 
-/// <summary>A web server with no shutdown timeout, and a second node that hosts its topics.</summary>
-public sealed class TopicShutdownTests : IAsyncLifetime
-{
-    private const string Remedy = "SubscribeUntilShutdownAsync";
+public sealed class TopicShutdownTests() : StreamShutdownFixture(hasLogger: true);
 
+/// <summary>Without a logger, ASP.NET Core creates no activity for a request unless somebody listens.</summary>
+public sealed class SilentTopicShutdownTests() : StreamShutdownFixture(hasLogger: false);
+
+[ProcessContract("ticker")]
+public interface ITicker
+{
+    [CallTimeout("infinite")]
+    IAsyncEnumerable<string> ReadAsync(bool ends, CancellationToken cancellationToken = default);
+}
+
+/// <summary>Sends one item, and ends when the shutdown begins or never.</summary>
+[Process("ticker")]
+public sealed class Ticker(IHostApplicationLifetime lifetime) : ITicker
+{
+    public async IAsyncEnumerable<string> ReadAsync(
+        bool ends,
+        [EnumeratorCancellation] CancellationToken cancellationToken
+    )
+    {
+        yield return "first";
+        await Task.Delay(Timeout.Infinite, ends ? lifetime.ApplicationStopping : cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        yield return "last";
+    }
+}
+
+/// <summary>A web server with no shutdown timeout, and a second node that hosts its topics.</summary>
+public abstract class StreamShutdownFixture(bool hasLogger) : IAsyncLifetime
+{
     private readonly TestCluster cluster = new();
     private readonly TestLog log = new(LogLevel.Warning);
     private readonly HttpClient http = new();
     private readonly Channel<string> heard = Channel.CreateUnbounded<string>();
     private readonly TaskCompletionSource requested = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource answered = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private Task<PaxtorTopicMessage<Push>>? background;
     private PaxtorNode host = null!;
     private WebApplication app = null!;
 
@@ -31,26 +60,34 @@ public sealed class TopicShutdownTests : IAsyncLifetime
         host = await cluster.StartNodeAsync("host", static o => o.Processes.AddPaxtorTopic<Push>("push.v1"));
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
-        builder.Services.AddSingleton<ILoggerFactory>(log);
+        builder.Logging.ClearProviders();
+        if (hasLogger)
+            builder.Services.AddSingleton<ILoggerFactory>(log);
         builder.Services.Configure<HostOptions>(static o => o.ShutdownTimeout = Timeout.InfiniteTimeSpan);
         builder.AddPaxtor();
         builder.Services.AddTestCluster(cluster, "web");
         builder.Services.AddPaxtorTopic<Push>("push.v1", hostsTopics: false).AddSignalR();
         builder.Services.AddSingleton(heard.Writer).AddHostedService<Listener>();
+        builder.Services.AddProcess<Ticker>();
         app = builder.Build();
         app.MapHub<ChatHub>("/hub");
-        app.MapGet("/until-shutdown", async (INames names, CancellationToken aborted) =>
+        app.MapGet("/events", async (INames names, CancellationToken aborted) =>
         {
             requested.TrySetResult();
-            return Results.ServerSentEvents(await names.GetTopic<Push>("all").SubscribeUntilShutdownAsync(aborted));
+            return Results.ServerSentEvents(await names.GetTopic<Push>("all").SubscribeAsync(aborted));
         });
-        app.MapGet("/endless", static async (INames names, CancellationToken aborted) =>
-            Results.ServerSentEvents(await ChatHub.SubscribeAsync(names, aborted))
+        app.MapGet("/ticks", static (bool ends, IProcesses processes, CancellationToken aborted) =>
+            Results.ServerSentEvents(ReadTicksAsync(processes, ends, aborted))
         );
-        app.MapGet("/start-loop", static async (INames names, IHostApplicationLifetime lifetime) =>
+        app.MapGet("/slow", () =>
         {
-            var messages = await names.GetTopic<Push>("other").SubscribeAsync(lifetime.ApplicationStopped);
-            _ = messages.CountAsync().AsTask().ContinueWith(static t => t.Exception, TaskScheduler.Default);
+            requested.TrySetResult();
+            return answered.Task;
+        });
+        app.MapGet("/start-loop", async (INames names) =>
+        {
+            var messages = await names.GetTopic<Push>("all").SubscribeAsync();
+            background = messages.FirstAsync().AsTask();
         });
         await app.StartAsync();
         http.BaseAddress = new Uri(app.Urls.Single());
@@ -59,6 +96,7 @@ public sealed class TopicShutdownTests : IAsyncLifetime
 
     public async ValueTask DisposeAsync()
     {
+        GC.SuppressFinalize(this);
         http.Dispose();
         await app.DisposeAsync();
         await cluster.DisposeAsync();
@@ -67,7 +105,7 @@ public sealed class TopicShutdownTests : IAsyncLifetime
     [Fact]
     public async Task ServerSentEvents_CompleteWhenTheShutdownBegins()
     {
-        Task<Stream> response = http.GetStreamAsync("/until-shutdown");
+        Task<Stream> response = http.GetStreamAsync("/events");
         await Wait.UntilAsync(async () =>
         {
             await Topic.PublishAsync(new("lobby", "Hello"));
@@ -86,7 +124,7 @@ public sealed class TopicShutdownTests : IAsyncLifetime
     public async Task ARequestThatWaitsForItsTopic_GetsAnEmptyStream()
     {
         cluster.Kill("host");
-        Task<HttpResponseMessage> pending = http.GetAsync("/until-shutdown");
+        Task<HttpResponseMessage> pending = http.GetAsync("/events");
         await requested.Task.WaitAsync(Wait.Limit);
 
         await app.StopAsync().WaitAsync(Wait.Limit);
@@ -111,43 +149,40 @@ public sealed class TopicShutdownTests : IAsyncLifetime
 
         await app.StopAsync().WaitAsync(Wait.Limit);
 
-        Assert.False(log.Has(Remedy), log.ToString());
+        Assert.DoesNotContain(log.Entries, static e => e.Level >= LogLevel.Warning);
     }
 
     [Fact]
-    public async Task EndlessSubscriptions_KeepDelivering_AndOnlyThoseOfOpenRequestsAreReported()
+    public async Task SubscriptionsOutsideOfOpenRequests_KeepDelivering_WhileTheLastRequestsFinish()
     {
         await http.GetStringAsync("/start-loop");
-        Task stopped;
-        using (StreamReader events = new(await http.GetStreamAsync("/endless")))
-        {
-            Assert.Equal("joined", await HearAsync());
-            stopped = app.StopAsync();
-            await log.UntilAsync(Remedy);
+        Task slow = http.GetStringAsync("/slow");
+        await requested.Task.WaitAsync(Wait.Limit);
+        Task stopped = app.StopAsync();
+        await Wait.UntilAsync(() => app.Lifetime.ApplicationStopping.IsCancellationRequested);
 
-            await Topic.PublishAsync(new("lobby", "late"));
-            Assert.Equal("late", await HearAsync());
-            await Wait.UntilAsync(async () =>
-                (await events.ReadLineAsync())!.Contains("late", StringComparison.Ordinal)
-            );
-        }
+        await Topic.PublishAsync(new("lobby", "late"));
 
-        await stopped.WaitAsync(Wait.Limit);
-        TestLog.Entry warning = Assert.Single(log.Entries, static e => e.Event == "DelaysShutdown");
-        Assert.Equal([LockKey.Tuple("push.v1", "topic", "all"), 1], warning.Values.Take(2));
+        Assert.Equal("late", await HearAsync());
+        Assert.Equal("late", (await background!.WaitAsync(Wait.Limit)).Value!.Text);
+        answered.SetResult();
+        await Task.WhenAll(slow, stopped).WaitAsync(Wait.Limit);
     }
 
-    [Fact]
-    public async Task WithoutAHost_ASubscriptionCompletesWhenTheNodeStops()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task StreamOfAnActor_EndsWithItsLastItem_OrWithAnAbortedResponse(bool ends)
     {
-        var messages = await Topic.SubscribeUntilShutdownAsync();
-        Task<int> count = messages.CountAsync().AsTask();
+        using StreamReader events = new(await http.GetStreamAsync($"/ticks?ends={ends}"));
+        Assert.Equal("data: first", await events.ReadLineAsync());
 
-        await host.DisposeAsync();
+        await app.StopAsync().WaitAsync(Wait.Limit);
 
-        Assert.Equal(0, await count.WaitAsync(Wait.Limit));
-        Assert.Equal(0, await messages.CountAsync());
-        Assert.Equal(0, await (await Topic.SubscribeUntilShutdownAsync()).CountAsync());
+        if (ends)
+            Assert.Contains("data: last", await events.ReadToEndAsync(), StringComparison.Ordinal);
+        else
+            await Assert.ThrowsAnyAsync<IOException>(events.ReadToEndAsync);
     }
 
     [Fact]
@@ -155,21 +190,32 @@ public sealed class TopicShutdownTests : IAsyncLifetime
     {
         using CancellationTokenSource ofCall = new();
         using CancellationTokenSource ofLoop = new();
-        Task first = (await Topic.SubscribeUntilShutdownAsync(ofCall.Token)).CountAsync().AsTask();
-        Task second = (await Topic.SubscribeUntilShutdownAsync()).CountAsync(ofLoop.Token).AsTask();
+        Task first = (await Topic.SubscribeAsync(ofCall.Token)).CountAsync().AsTask();
+        Task second = (await Topic.SubscribeAsync()).CountAsync(ofLoop.Token).AsTask();
 
         await ofCall.CancelAsync();
         await ofLoop.CancelAsync();
 
         await AssertCancelledAsync(first, ofCall.Token);
         await AssertCancelledAsync(second, ofLoop.Token);
-        await AssertCancelledAsync(Topic.SubscribeUntilShutdownAsync(ofCall.Token), ofCall.Token);
+        await AssertCancelledAsync(Topic.SubscribeAsync(ofCall.Token), ofCall.Token);
 
         static async Task AssertCancelledAsync(Task task, CancellationToken by)
         {
             var error = await Assert.ThrowsAnyAsync<OperationCanceledException>(() => task.WaitAsync(Wait.Limit));
             Assert.Equal(by, error.CancellationToken);
         }
+    }
+
+    private static async IAsyncEnumerable<string> ReadTicksAsync(
+        IProcesses processes,
+        bool ends,
+        [EnumeratorCancellation] CancellationToken aborted
+    )
+    {
+        Pid ticker = await processes.StartAsync(ProcessSpec.For<Ticker>(), cancellationToken: aborted);
+        await foreach (string tick in processes.Get<ITicker>(ticker).ReadAsync(ends, aborted))
+            yield return tick;
     }
 
     private Task<string> HearAsync() => heard.Reader.ReadAsync().AsTask().WaitAsync(Wait.Limit);

@@ -133,7 +133,7 @@ public sealed class ReferenceTests : IAsyncDisposable
             builder
                 .Services.AddTestCluster(cluster, name)
                 .AddProcessClient<IUser>("user")
-                .AddClusterSingleton<Keeper>();
+                .AddClusterSingleton<Keeper>("keeper");
             builder.Services.AddSingleton(saved).AddSingleton<IOutgoingCallFilter>(calls);
             using IHost host = builder.Build();
             HashSet<IUser> early = [host.Services.GetRequiredService<INames>().Get<IUser>("ada", new CallOptions())];

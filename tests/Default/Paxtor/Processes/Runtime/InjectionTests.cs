@@ -90,17 +90,14 @@ public sealed class InjectionTests
     }
 
     [Theory]
-    [InlineData("eu", false)]
-    [InlineData("paxtor", true)]
-    public async Task UnkeyedLocksOfANamedClustersService_AreTheActors_OnlyIfBothClustersHaveOneName(
-        string clusterName,
-        bool areTheActors
-    )
+    [InlineData("eu")]
+    [InlineData("paxtor")]
+    public async Task UnkeyedLocksOfANamedClustersService_AreTheActors(string clusterName)
     {
         using IHost host = await StartTwoClustersAsync(clusterName);
         IProcesses europe = host.Services.GetRequiredKeyedService<IProcesses>("eu");
         Pid pid = await europe.StartAsync(ProcessSpec.For<Teller>()).WaitAsync(Wait.Limit);
-        Assert.Equal(areTheActors, $"{pid}" == await europe.Get<IClerk>(pid).OwnersAsync("k"));
+        Assert.Equal($"{pid}", await europe.Get<IClerk>(pid).OwnersAsync("k"));
         await host.StopAsync();
     }
 
@@ -110,7 +107,7 @@ public sealed class InjectionTests
     {
         HostApplicationBuilder builder = TestHost.Builder(TestHost.InMemory());
         builder.AddPaxtor();
-        builder.Services.AddProcess<Teller>().AddScoped<Ledger>().AddScoped<ScopeProcess.SingletonProbe>();
+        builder.Services.AddProcess<Teller>().AddScoped<Ledger>().AddScoped<ScopeOwner.SingletonProbe>();
         using IHost host = builder.Build();
         await host.StartAsync();
         IProcesses processes = host.Services.GetRequiredService<IProcesses>();

@@ -35,7 +35,7 @@ public sealed class HostedSupervisorTests
     }
 
     [Fact]
-    public async Task SupervisorThatGivesUp_StopsTheHost()
+    public async Task SupervisorThatGivesUp_StopsTheHost_WithAnError()
     {
         using IHost host = Build(s =>
             s.AddSupervisor(
@@ -50,7 +50,15 @@ public sealed class HostedSupervisorTests
         Pid a = (await processes.Get<ISupervisor>(ProcessRef.Named("sup")).GetChildrenAsync()).PidOf("a")!.Value;
         await processes.Get<IWorker>(a).ExitAsync(ExitReason.Custom("custom"));
         await stopping.Task.WaitAsync(Wait.Limit);
-        await host.StopAsync().WaitAsync(Wait.Limit);
+
+        // RunAsync ends like this, so the process exits with an error.
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() =>
+            host.WaitForShutdownAsync().WaitAsync(Wait.Limit)
+        );
+        Assert.StartsWith("The supervisor 'sup' exited", error.Message, StringComparison.Ordinal);
+        await Assert.ThrowsAsync<ObjectDisposedException>(() =>
+            host.Services.GetRequiredService<PaxtorNode>().WhenStartedAsync(default)
+        );
     }
 
     [Fact]
