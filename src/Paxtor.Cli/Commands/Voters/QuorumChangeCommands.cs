@@ -113,7 +113,8 @@ internal static class QuorumChangeCommands
         );
         Option<string?> replace = Time(
             "--replace-after",
-            "How long a voter may be unreachable before any eligible node replaces it."
+            "How long a voter may be unreachable before an eligible node replaces it. If the voter has a zone, that "
+                + "node must be in the same zone."
         );
         Option<bool> json = Output.JsonOption();
         Command command = new("policy", PolicyDescription) { off, readmit, replace, json };

@@ -10,6 +10,14 @@ public sealed class QuorumCommandTests
     private static readonly QuorumStatus Three = Status([Voter(1, leads: true), Voter(2), Voter(3)], spare: 1);
 
     [Fact]
+    public void HelpOfReplaceAfter_NamesTheZone() =>
+        Assert.Contains(
+            "same zone",
+            QuorumChangeCommands.CreatePolicy().Options.Single(static o => o.Name == "--replace-after").Description,
+            StringComparison.Ordinal
+        );
+
+    [Fact]
     [Trait("Run", "Full")]
     public async Task Replace_VoterThatLostItsDisk_WithTheDataOfAnother()
     {
