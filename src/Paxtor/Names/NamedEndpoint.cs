@@ -50,6 +50,7 @@ internal sealed class NamedEndpoint(
                 cell,
                 request,
                 timeoutStamps,
+                options.Source,
                 cancellationToken,
                 resolved
             );
@@ -75,6 +76,7 @@ internal sealed class NamedEndpoint(
                 cell,
                 request,
                 timeoutStamps,
+                options.Source,
                 cancellationToken,
                 resolved
             );
@@ -271,7 +273,12 @@ internal sealed class NamedEndpoint(
             {
                 // That one names only the time that was left.
                 throw CallErrors.WithCycle(
-                    CallErrors.NoReply(TRequest.Method, CallErrors.Whom(resolved.Pid, spec.Key), options.Timeout),
+                    CallErrors.NoReply(
+                        TRequest.Method,
+                        CallErrors.Whom(resolved.Pid, spec.Key),
+                        options.Timeout,
+                        options.Source
+                    ),
                     e.InnerException
                 );
             }
@@ -488,7 +495,10 @@ internal sealed class NamedEndpoint(
     }
 
     private ProcessNotFoundException NotActivated(ContractMethod method, ProcessNotFoundException error) =>
-        new($"{error.Message} {method} waits for an activation for up to {CallErrors.Limit(options.Timeout)}.");
+        new(
+            $"{error.Message} {method} waits for an activation for up to "
+                + $"{CallErrors.Limit(options.Timeout, options.Source)}."
+        );
 
     /// <summary>Makes the endpoint of a process of this name.</summary>
     public ProcessEndpoint EndpointOf(ResolvedName resolved, CallOptions with)

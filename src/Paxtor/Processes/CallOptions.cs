@@ -20,4 +20,14 @@ public sealed record CallOptions
     /// method takes a <see cref="CancellationToken"/>.
     /// </remarks>
     public TimeSpan Timeout { get; init; } = NodeTimeouts.DefaultCallTimeout;
+
+    internal TimeoutSource Source { get; init; }
+}
+
+/// <summary>What has set the timeout of a call, so that its error names the place to change.</summary>
+internal enum TimeoutSource : byte
+{
+    Proxy,
+    Attribute,
+    Node,
 }

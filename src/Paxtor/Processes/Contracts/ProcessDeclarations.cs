@@ -33,7 +33,7 @@ internal sealed class ProcessDeclarations
         ScheduleJsonConverter.Register();
         clients = options.Clients.ToFrozenDictionary();
         MaxWaitingBytes = options.MaxWaitingBytes;
-        CallOptions = new CallOptions { Timeout = options.CallTimeout };
+        CallOptions = new CallOptions { Timeout = options.CallTimeout, Source = TimeoutSource.Node };
         (PlainSerializer, verifies) = (options.Serializer, options.VerifyRoundTrips);
         Serializer = new DeclaringSerializer(PlainSerializer, verifies, this);
         List<ProcessDeclaration> declared = [.. options.Classes.Select(c => Declare(c.Value.Type, c.Value.Names))];

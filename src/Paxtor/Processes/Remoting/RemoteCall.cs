@@ -102,7 +102,8 @@ internal sealed class RemoteCall<T>(Remoting remoting, RequestPools pool) : Outg
 
     protected override Exception ErrorOf(in ReplyFrame reply) => ReplyErrors.Of(reply, Remoting, target, method);
 
-    protected override Exception TimedOut() => CallErrors.NoReply(method, target.Whom, target.Timeout);
+    protected override Exception TimedOut() =>
+        CallErrors.NoReply(method, target.Whom, target.Timeout, target.TimeoutSource);
 
     protected override T TakeResult()
     {

@@ -255,7 +255,8 @@ internal sealed class BlockedSend(
 
     protected override Exception TimedOut() =>
         new TimeoutException(
-            $"{method} to {target.Whom} could not be sent within {CallErrors.Limit(target.Timeout)}: the connection "
+            $"{method} to {target.Whom} could not be sent within "
+                + $"{CallErrors.Limit(target.Timeout, target.TimeoutSource)}: the connection "
                 + "or the mailbox was full."
         );
 }

@@ -115,7 +115,8 @@ internal sealed class RemoteStreamReader<TRequest, TItem>(
 
     protected override void Cancel() => remoting.Loop.Post(static r => r.ReleaseSlot(), this);
 
-    protected override Exception NoItem(TimeSpan timeout) => CallErrors.NoItem(method, target.Whom, target.Timeout);
+    protected override Exception NoItem(TimeSpan timeout) =>
+        CallErrors.NoItem(method, target.Whom, target.Timeout, target.TimeoutSource);
 
     protected override TItem Read(Item item)
     {

@@ -25,6 +25,8 @@ internal sealed class RemoteTarget(Remoting remoting, NodeLink link, Pid pid, st
 
     public TimeSpan Timeout { get; } = options.Timeout;
 
+    public TimeoutSource TimeoutSource { get; } = options.Source;
+
     /// <summary>The value of <see cref="Timeout"/> in timestamps of the clock.</summary>
     public long TimeoutStamps { get; } = remoting.Sweeper.ToStamps(options.Timeout);
 

@@ -79,14 +79,14 @@ internal static class CallAttributes
             return null;
         string text = attribute.Timeout?.Trim() ?? "";
         if (text.Equals("infinite", StringComparison.OrdinalIgnoreCase))
-            return new CallOptions { Timeout = Timeout.InfiniteTimeSpan };
+            return new CallOptions { Timeout = Timeout.InfiniteTimeSpan, Source = TimeoutSource.Attribute };
         // .NET would read "30" as days, and "00:30" as minutes.
         TimeSpan? timeout =
             text.AsSpan().Count(':') == 2 && TimeSpan.TryParse(text, CultureInfo.InvariantCulture, out TimeSpan time)
                 ? time
                 : DurationText.Read(text);
         return timeout > TimeSpan.Zero
-            ? new CallOptions { Timeout = timeout.Value }
+            ? new CallOptions { Timeout = timeout.Value, Source = TimeoutSource.Attribute }
             : throw new ContractException(
                 $"{NameOf(member)} has [CallTimeout(\"{text}\")]: expected a time above zero with a unit, such as 30s, "
                     + "500ms or 1m30s, or as 00:00:30, or \"infinite\"."

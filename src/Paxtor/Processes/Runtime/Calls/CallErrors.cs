@@ -17,20 +17,33 @@ internal static class CallErrors
     public static string Whom(ProcessCell cell) => Whom(cell.Pid, cell.ClusterName?.Key);
 
     /// <summary>Names a time-out and the option that sets it.</summary>
-    public static string Limit(TimeSpan timeout) =>
-        string.Create(CultureInfo.InvariantCulture, $"{timeout.TotalSeconds:0.###} s (CallOptions.Timeout)");
+    public static string Limit(TimeSpan timeout, TimeoutSource source)
+    {
+        string option = source switch
+        {
+            TimeoutSource.Attribute => "[CallTimeout]",
+            TimeoutSource.Node => "Processes:CallTimeout",
+            _ => "CallOptions.Timeout",
+        };
+        return string.Create(CultureInfo.InvariantCulture, $"{timeout.TotalSeconds:0.###} s ({option})");
+    }
 
-    public static TimeoutException NoReply(ContractMethod method, string whom, TimeSpan timeout) =>
+    public static TimeoutException NoReply(
+        ContractMethod method,
+        string whom,
+        TimeSpan timeout,
+        TimeoutSource source
+    ) =>
         new(
-            $"The call to {method} on {whom} received no reply within {Limit(timeout)}. The work may have been done, "
-                + "or may be done later. Raise the timeout if the method is slow; otherwise look for an earlier "
-                + "message that blocks the actor, or a cycle of calls."
+            $"The call to {method} on {whom} received no reply within {Limit(timeout, source)}. The work may have "
+                + "been done, or may be done later. Raise the timeout if the method is slow; otherwise look for an "
+                + "earlier message that blocks the actor, or a cycle of calls."
         );
 
-    public static TimeoutException NoItem(ContractMethod method, string whom, TimeSpan timeout) =>
+    public static TimeoutException NoItem(ContractMethod method, string whom, TimeSpan timeout, TimeoutSource source) =>
         new(
-            $"The stream {method} of {whom} produced no item within {Limit(timeout)}, so it was closed. Raise the "
-                + "timeout if items are further apart."
+            $"The stream {method} of {whom} produced no item within {Limit(timeout, source)}, so it was closed. "
+                + "Raise the timeout if items are further apart."
         );
 
     /// <param name="method">The method that is called. Null if the call waits for an activation.</param>

@@ -23,6 +23,7 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
     /// <summary>Redirects the call if the process has ended. Null when nothing does.</summary>
     private CallRedirect? redirect;
     private volatile bool isRedirected;
+    private TimeoutSource timeoutSource;
 
     /// <summary>The caller's trace. Null for none.</summary>
     public MessageTrace? Trace { get; private set; }
@@ -40,6 +41,7 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
     /// <param name="cell">The process that is called.</param>
     /// <param name="request">The arguments.</param>
     /// <param name="timeoutStamps">See <see cref="PendingReply.TimeoutStamps"/>.</param>
+    /// <param name="timeoutSource">What has set the timeout.</param>
     /// <param name="cancellationToken">The caller's token.</param>
     /// <param name="redirect">Redirects the call if the process has ended. Null when nothing does.</param>
     /// <param name="token">The token of the caller's task.</param>
@@ -49,6 +51,7 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
         ProcessCell cell,
         in TRequest request,
         long timeoutStamps,
+        TimeoutSource timeoutSource,
         CancellationToken cancellationToken,
         CallRedirect? redirect,
         out short token
@@ -58,6 +61,7 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
             ? SharedPool<TRequest>.Rent() as LocalCall<TContract, TRequest, TResult> ?? new()
             : new();
         call.request = request;
+        call.timeoutSource = timeoutSource;
         PaxtorException? unsendable = runtime.CopiesMessages ? call.CopyRequest(runtime) : null;
         call.cell = cell;
         call.redirect = redirect;
@@ -163,7 +167,8 @@ internal sealed class LocalCall<TContract, TRequest, TResult> : PendingReply<TRe
         return true;
     }
 
-    protected override Exception TimedOut() => CallErrors.NoReply(TRequest.Method, CallErrors.Whom(cell!), Timeout);
+    protected override Exception TimedOut() =>
+        CallErrors.NoReply(TRequest.Method, CallErrors.Whom(cell!), Timeout, timeoutSource);
 
     protected override void OnAbandoned()
     {

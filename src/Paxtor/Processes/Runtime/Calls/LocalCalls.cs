@@ -10,6 +10,7 @@ internal static class LocalCalls
         ProcessCell cell,
         in TRequest request,
         long timeoutStamps,
+        TimeoutSource timeoutSource,
         CancellationToken cancellationToken,
         CallRedirect? redirect = null
     )
@@ -23,6 +24,7 @@ internal static class LocalCalls
             cell,
             request,
             timeoutStamps,
+            timeoutSource,
             cancellationToken,
             redirect,
             out short token
@@ -38,6 +40,7 @@ internal static class LocalCalls
         ProcessCell cell,
         in TRequest request,
         long timeoutStamps,
+        TimeoutSource timeoutSource,
         CancellationToken cancellationToken,
         CallRedirect? redirect = null
     )
@@ -51,6 +54,7 @@ internal static class LocalCalls
             cell,
             request,
             timeoutStamps,
+            timeoutSource,
             cancellationToken,
             redirect,
             out short token

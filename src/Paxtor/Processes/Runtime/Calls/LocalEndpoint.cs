@@ -28,6 +28,7 @@ internal sealed class LocalEndpoint(ProcessRuntime runtime, Pid pid, string? nam
                 cell,
                 request,
                 timeoutStamps,
+                options.Source,
                 cancellationToken
             );
 
@@ -37,7 +38,14 @@ internal sealed class LocalEndpoint(ProcessRuntime runtime, Pid pid, string? nam
     ) =>
         Cell is not { } cell
             ? LocalCalls.FailAsync(NotFound(), cancellationToken)
-            : LocalCalls.CallAsync<TContract, TRequest>(runtime, cell, request, timeoutStamps, cancellationToken);
+            : LocalCalls.CallAsync<TContract, TRequest>(
+                runtime,
+                cell,
+                request,
+                timeoutStamps,
+                options.Source,
+                cancellationToken
+            );
 
     public override ValueTask SendAsync<TContract, TRequest>(in TRequest request, CancellationToken cancellationToken)
     {
@@ -71,6 +79,7 @@ internal sealed class LocalEndpoint(ProcessRuntime runtime, Pid pid, string? nam
             name is null ? pid : ProcessRef.Named(name),
             request,
             timeoutStamps,
+            options.Source,
             cancellationToken
         );
 

@@ -8,25 +8,28 @@ namespace Paxtor.Processes;
 /// <param name="process">The process.</param>
 /// <param name="request">The arguments.</param>
 /// <param name="timeoutStamps">The longest time between two items.</param>
+/// <param name="timeoutSource">What has set that time.</param>
 /// <param name="cancellationToken">The token of the call.</param>
 internal sealed class LocalStream<TContract, TRequest, TItem>(
     ProcessRuntime runtime,
     ProcessRef process,
     TRequest request,
     long timeoutStamps,
+    TimeoutSource timeoutSource,
     CancellationToken cancellationToken
 ) : IAsyncEnumerable<TItem>
     where TContract : class
     where TRequest : struct, IStreamRequest<TRequest, TContract, TItem>
 {
     public IAsyncEnumerator<TItem> GetAsyncEnumerator(CancellationToken ending = default) =>
-        new Consumer(runtime, process, request, timeoutStamps, cancellationToken, ending);
+        new Consumer(runtime, process, request, timeoutStamps, timeoutSource, cancellationToken, ending);
 
     private sealed class Consumer(
         ProcessRuntime runtime,
         ProcessRef process,
         TRequest request,
         long timeoutStamps,
+        TimeoutSource timeoutSource,
         CancellationToken ofCall,
         CancellationToken ofEnumeration
     ) : StreamConsumer<TItem>(runtime, timeoutStamps, ofCall, ofEnumeration)
@@ -37,7 +40,12 @@ internal sealed class LocalStream<TContract, TRequest, TItem>(
         protected override WaitTarget? WaitTarget => cell is null ? null : new() { Cell = cell, CanFail = false };
 
         protected override Exception NoItem(TimeSpan timeout) =>
-            CallErrors.NoItem(TRequest.Method, cell is null ? $"{process}" : CallErrors.Whom(cell), timeout);
+            CallErrors.NoItem(
+                TRequest.Method,
+                cell is null ? $"{process}" : CallErrors.Whom(cell),
+                timeout,
+                timeoutSource
+            );
 
         protected override void Open()
         {

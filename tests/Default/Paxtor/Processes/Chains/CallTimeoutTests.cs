@@ -22,13 +22,13 @@ public sealed class CallTimeoutTests
         Task endless = timed.EndlessAsync(TestContext.Current.CancellationToken);
         (Task Call, string Limit)[] calls =
         [
-            (node.Processes.Get<IUntimed>(pid).WaitAsync(), $"{Wait.Limit.TotalSeconds} s"),
-            (timed.WaitAsync(), "600 s"),
-            (timed.LongAsync(), "5400 s"),
-            (timed.InheritedAsync(), "900 s"),
+            (node.Processes.Get<IUntimed>(pid).WaitAsync(), $"{Wait.Limit.TotalSeconds} s (Processes:CallTimeout)"),
+            (timed.WaitAsync(), "600 s ([CallTimeout])"),
+            (timed.LongAsync(), "5400 s ([CallTimeout])"),
+            (timed.InheritedAsync(), "900 s ([CallTimeout])"),
             (
                 node.Processes.Get<ITimed>(pid, new CallOptions { Timeout = TimeSpan.FromMinutes(20) }).LongAsync(),
-                "1200 s"
+                "1200 s (CallOptions.Timeout)"
             ),
         ];
         await Wait.UntilAsync(async () =>
