@@ -40,11 +40,12 @@ public sealed record SimulatedClusterOptions
     /// <summary>The number of log entries that a voter keeps when it takes a snapshot. The default is 1,024.</summary>
     public int SnapshotTailEntries { get; init; } = 1_024;
 
-    /// <summary>
-    /// The actor classes that every node registers, and their serializer. The default is null, which disables actors.
-    /// </summary>
+    /// <summary>The actor classes that every node registers, and their serializer. The default has none.</summary>
     /// <remarks>Messages are serialized even between actors on the same node.</remarks>
-    public ProcessOptions? Processes { get; init; }
+    public ProcessOptions Processes { get; init; } = new();
+
+    /// <summary>Whether the nodes run actors. Tests of the layers below run faster without them.</summary>
+    internal bool HasActors { get; init; } = true;
 
     /// <summary>
     /// How other nodes learn that a node's process has crashed. The default is

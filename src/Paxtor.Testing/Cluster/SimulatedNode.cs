@@ -109,16 +109,11 @@ public sealed class SimulatedNode
     /// <summary>The service behind <see cref="Locks"/>. On the loop.</summary>
     internal LockService? LockService => services?.LockService;
 
-    /// <summary>
-    /// The node's actor API, for code in <see cref="Run"/>. Requires <see cref="SimulatedClusterOptions.Processes"/>.
-    /// </summary>
-    public IProcesses Processes => ProcessRuntime?.Processes ?? throw NoActors();
+    /// <summary>The node's actor API, for code in <see cref="Run"/>. Valid until the node stops.</summary>
+    public IProcesses Processes => ProcessRuntime?.Processes ?? throw NotRunning();
 
-    /// <summary>
-    /// The node's virtual actor API, for code in <see cref="Run"/>. Requires
-    /// <see cref="SimulatedClusterOptions.Processes"/>.
-    /// </summary>
-    public INames Names => NameService?.Public ?? throw NoActors();
+    /// <summary>The node's virtual actor API, for code in <see cref="Run"/>. Valid until the node stops.</summary>
+    public INames Names => NameService?.Public ?? throw NotRunning();
 
     /// <summary>The service behind <see cref="Names"/>.</summary>
     internal NameService? NameService => services?.Names;
@@ -369,8 +364,8 @@ public sealed class SimulatedNode
                 Session = session,
                 IsKeptByQuorum = QuorumStore.Keeps,
                 Listens = static () => true,
-                Declarations = (Program ?? cluster.Options.Processes) is { } declared
-                    ? new ProcessDeclarations(declared)
+                Declarations = cluster.Options.HasActors
+                    ? new ProcessDeclarations(Program ?? cluster.Options.Processes)
                     : null,
                 CopiesMessages = true,
                 Loggers = cluster.Loggers,
@@ -424,9 +419,6 @@ public sealed class SimulatedNode
     }
 
     private InvalidOperationException NotRunning() => new($"{Name} is not running.");
-
-    private InvalidOperationException NoActors() =>
-        IsRunning ? new("Actors are not enabled: set SimulatedClusterOptions.Processes.") : NotRunning();
 
     /// <summary>The clock for the pauses of the log worker, which has no loop.</summary>
     private sealed class TrueTime(Simulation simulation) : TimeProvider

@@ -39,7 +39,7 @@ public sealed class ReturnedReleaseTests
 
         public Run(int seed, int locks)
         {
-            cluster = new SimulatedCluster(new Simulation(seed));
+            cluster = new SimulatedCluster(new Simulation(seed), new SimulatedClusterOptions { HasActors = false });
             cluster.Start();
             cluster.Simulation.RunFor(TimeSpan.FromSeconds(4));
             Finish(Owner.Run(async () => held = await Task.WhenAll(Enumerable.Range(0, locks).Select(AcquireAsync))));

@@ -34,7 +34,10 @@ public sealed class TryBurstTests(ITestOutputHelper output)
         LockOptions options =
             kind == "zero timeout" ? new() { Timeout = TimeSpan.Zero } : new() { Mode = mode, Block = false };
         LockKey[] keys = kind.StartsWith("two", StringComparison.Ordinal) ? ["k", "l"] : ["k"];
-        SimulatedCluster cluster = new(new Simulation(1), new SimulatedClusterOptions { Clients = nodes });
+        SimulatedCluster cluster = new(
+            new Simulation(1),
+            new SimulatedClusterOptions { Clients = nodes, HasActors = false }
+        );
         cluster.Start();
         cluster.Simulation.RunFor(TimeSpan.FromSeconds(5));
         SimulatedNode[] clients = [.. cluster.Nodes.Where(static n => !n.Votes)];

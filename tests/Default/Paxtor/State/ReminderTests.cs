@@ -154,7 +154,7 @@ public sealed class ReminderTests
         Set(cluster, static a => a.InAsync("stays", TimeSpan.FromMinutes(1)));
         foreach (SimulatedNode node in cluster.Nodes)
             node.Kill();
-        cluster.Options.Processes!.Add<Alarm>(static o => o.Restart = NameRestart.Permanent);
+        cluster.Options.Processes.Add<Alarm>(static o => o.Restart = NameRestart.Permanent);
         foreach (SimulatedNode node in cluster.Nodes)
             node.Start();
         cluster.Simulation.RunFor(TimeSpan.FromMinutes(2));

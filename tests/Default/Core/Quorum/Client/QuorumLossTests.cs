@@ -63,7 +63,7 @@ public sealed class QuorumLossTests
 
     private static SimulatedCluster Start(int seed)
     {
-        SimulatedCluster cluster = new(new Simulation(seed));
+        SimulatedCluster cluster = new(new Simulation(seed), new SimulatedClusterOptions { HasActors = false });
         cluster.Start();
         Assert.True(cluster.Simulation.RunUntil(() => HasQuorum(cluster), TimeSpan.FromSeconds(30)));
 

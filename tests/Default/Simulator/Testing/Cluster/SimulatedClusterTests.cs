@@ -10,6 +10,13 @@ public sealed class SimulatedClusterTests
     public SimulatedClusterTests() => cluster.Start();
 
     [Fact]
+    public void Actors_are_enabled_by_default()
+    {
+        Assert.NotNull(cluster.Options.Processes);
+        Assert.True(cluster.Simulation.RunUntil(() => cluster["c1@sim"].Processes.Members.Count == 5, Minute));
+    }
+
+    [Fact]
     public void Two_nodes_take_turns()
     {
         var seen = new List<(string Node, long Token)>();

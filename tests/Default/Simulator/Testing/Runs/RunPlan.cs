@@ -126,7 +126,7 @@ internal sealed record RunPlan
             BackupAt = null,
             Grace = seed % 5 < 2 ? plan.Cluster.SessionTimeToLive : TimeSpan.Zero,
             CrashDelay = seed % 3 == 1 ? plan.Cluster.SessionTimeToLive * 1.5 : TimeSpan.Zero,
-            Cluster = plan.Cluster with { Processes = new ProcessOptions() },
+            Cluster = plan.Cluster with { HasActors = true },
         };
     }
 
@@ -148,6 +148,7 @@ internal sealed record RunPlan
         {
             Cluster = new SimulatedClusterOptions
             {
+                HasActors = false,
                 Voters = random.Next(4) == 0 ? 5 : 3,
                 Clients = random.Next(2, 4),
                 SessionTimeToLive = TimeSpan.FromSeconds(timeToLive),

@@ -15,7 +15,7 @@ internal sealed class ClusterRun
 
     public ClusterRun(int seed = 1, SimulatedClusterOptions? options = null)
     {
-        Cluster = new SimulatedCluster(new Simulation(seed), options);
+        Cluster = new SimulatedCluster(new Simulation(seed), (options ?? new()) with { HasActors = false });
         Cluster.OnVoterMade = (node, voter) => voter.Applied = (index, _) => CheckHash(node, voter, index);
     }
 

@@ -32,7 +32,7 @@ internal sealed class JobQueueRun
         {
             Voters = 3,
             Clients = plan.Cluster.Clients + 1,
-            Processes = new ProcessOptions(),
+            HasActors = true,
         };
         plan = plan with { Cluster = cluster, SafetyPhase = plan.SafetyPhase * 0.75, TimePerKey = TimeSpan.Zero };
         run = new RunState(plan);

@@ -30,6 +30,7 @@ internal sealed class LeaseRun
             simulation,
             new SimulatedClusterOptions
             {
+                HasActors = false,
                 Voters = random.Next(4) == 0 ? 1 : 3,
                 SnapshotEntries = 30,
                 SnapshotTailEntries = 5,

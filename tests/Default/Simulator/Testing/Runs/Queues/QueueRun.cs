@@ -18,6 +18,7 @@ internal abstract class QueueRun
             new Simulation(seed),
             new SimulatedClusterOptions
             {
+                HasActors = false,
                 Network = new NetworkConditions { LatencyMax = TimeSpan.FromMilliseconds(Random.Next(1, 4)) },
             }
         );

@@ -31,6 +31,7 @@ internal sealed class SettingsRun
             simulation,
             new SimulatedClusterOptions
             {
+                HasActors = false,
                 Clients = 3,
                 Spares = 3,
                 SessionTimeToLive = TimeSpan.FromSeconds(4),
