@@ -10,14 +10,12 @@ if (args is [GuardProcess.Name, var channel])
     return GuardProcess.Run(channel);
 
 PosixSignals.KeepExitCodes();
-ParserConfiguration parser = new();
-if (args is ["pool", PoolMapCommand.Name or PoolRunCommand.Name, ..])
+bool runsOnPool = args is ["pool", PoolMapCommand.Name or PoolRunCommand.Name, ..];
+if (runsOnPool)
 {
     args = OwnProcess.Arguments(args);
     if (FirstProcess.IsThis)
         return FirstProcess.Run(args);
-    // A word such as @all is data.
-    parser.ResponseFileTokenReplacer = null;
 }
 
 if (args is [LockCommand.Name, ..] or ["pool", PoolMapCommand.Name or PoolRunCommand.Name, ..])
@@ -30,7 +28,10 @@ try
     if (args is [LockCommand.Name, ..])
         args = LockWords.Rewrite(root, args, OwnProcess.Arguments(args));
     args = CommandWords.Separate(root, args);
-    parsed = root.Parse(args, parser);
+    // For the pool's commands, a word such as @all is always data.
+    parsed = runsOnPool
+        ? root.Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null })
+        : ResponseFiles.Parse(root, args);
 }
 catch (Exception e) when (e is FormatException or InvalidOperationException)
 {
