@@ -37,6 +37,9 @@ internal sealed partial class ContinuityGuard(ILogger logger)
     /// <summary>Why the node waits for <see cref="required"/>.</summary>
     private string cause = "";
 
+    /// <summary>Whether the token keys have ever allowed this node a session.</summary>
+    private bool wasAllowed;
+
     private volatile string problem = "";
 
     /// <summary>The highest revision that the cluster is known to have reached.</summary>
@@ -143,6 +146,7 @@ internal sealed partial class ContinuityGuard(ILogger logger)
         }
 
         Update();
+        wasAllowed |= !IsBlocked;
         return true;
     }
 
@@ -169,15 +173,20 @@ internal sealed partial class ContinuityGuard(ILogger logger)
         if (now == problem)
             return;
         problem = now;
-        if (IsBlocked)
+        if (!IsBlocked)
+            LogResumed(logger);
+        else if (wasAllowed || IsSplit)
             LogBlocked(logger, now);
         else
-            LogResumed(logger);
+            LogWaits(logger, now); // It has lost nothing, and may be the command that raises the tokens.
         OnChanged?.Invoke();
     }
 
     [LoggerMessage(Level = LogLevel.Error, Message = "This node is abandoning its session. {Problem}")]
     private static partial void LogBlocked(ILogger logger, string problem);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "This node cannot begin a session. {Problem}")]
+    private static partial void LogWaits(ILogger logger, string problem);
 
     [LoggerMessage(
         Level = LogLevel.Information,

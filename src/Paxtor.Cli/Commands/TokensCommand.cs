@@ -100,6 +100,11 @@ internal static class TokensCommand
                     $"{(raised ? "Raised: every" : "Nothing to do: every")} token from now on is greater than "
                         + $"{state.Highest} (base {state.Base}, revision {state.Revision})."
                 );
+            if (await EngineLeases.ReadAwaitedRaiseAsync(call.Node).ConfigureAwait(false) is { } more)
+                Output.Warn(
+                    "no lock is granted yet, because a node has seen higher tokens before etcd was restored. "
+                        + $"Run 'paxtor tokens raise --above {more}'."
+                );
             return ExitCodes.Ok;
         });
     }

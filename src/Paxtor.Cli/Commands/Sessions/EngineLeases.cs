@@ -58,11 +58,20 @@ internal static class EngineLeases
     {
         if (await node.OnStoreAsync(ValueTask.FromResult).ConfigureAwait(false) is PostgreSqlStore postgres)
             return await postgres.Operator.ResumeAsync().ConfigureAwait(false);
+        return await ReadAwaitedRaiseAsync(node).ConfigureAwait(false) is { } above
+            && (await node.Admin.RaiseTokensAsync(above).ConfigureAwait(false)).Raised;
+    }
+
+    /// <summary>Returns the number above which the tokens must be raised after a restore of etcd, or null.</summary>
+    public static async Task<long?> ReadAwaitedRaiseAsync(PaxtorNode node)
+    {
         // Only nodes on etcd write a floor.
+        if (await node.OnStoreAsync(ValueTask.FromResult).ConfigureAwait(false) is not EtcdStore)
+            return null;
         TokenKeys keys = TokenKeys.Of(
             await node.OnStoreAsync(static s => s.CommitAsync(TokenKeys.Read)).ConfigureAwait(false)
         );
         long above = Math.Min(keys.Floor + WellKnownKeys.TokenBaseStep, Sessions.TokenState.MaxAbove);
-        return keys.Floor > keys.Base && (await node.Admin.RaiseTokensAsync(above).ConfigureAwait(false)).Raised;
+        return keys.Floor > keys.Base ? above : null;
     }
 }

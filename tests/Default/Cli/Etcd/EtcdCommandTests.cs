@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Paxtor.Cli.Tests.Processes;
+using Paxtor.Etcd;
 
 namespace Paxtor.Cli.Tests.Etcd;
 
@@ -147,6 +148,26 @@ public sealed class EtcdCommandTests(EtcdServer etcd) : IClassFixture<EtcdServer
         await RaiseAsync(engine, above: 1L << 50, raised: true);
         Assert.Equal(79, (await holder.EndAsync()).Code);
         Assert.True(await TakeAsync(engine) > 1L << 50);
+    }
+
+    [Fact]
+    [Trait("Run", "Full")]
+    public async Task Raise_AfterARestore_WarnsOnlyIfItIsNotEnough()
+    {
+        const long Floor = 1L << 45;
+        PaxtorOptions options = new PaxtorOptions { Name = "survivor@127.0.0.1" }.Patient();
+        EtcdOptions restored = new() { Endpoints = { etcd.Url }, Prefix = "restored/" };
+        await using (PaxtorNode survivor = await PaxtorNode.StartAsync(options.UseEtcd(restored)))
+            await survivor.OnStoreAsync(static store =>
+                store.CommitAsync(new TokenKeys(0, null, null).SetFloor(Floor))
+            );
+        string[] engine = [.. Engine, "--etcd-prefix", restored.Prefix];
+
+        (int code, _, string errors) = await RunAsync(["tokens", "raise", "--above", "1000000", .. engine]);
+        Assert.Equal(0, code);
+        Assert.Contains($"paxtor tokens raise --above {Floor + (1L << 40)}", errors, StringComparison.Ordinal);
+        await RaiseAsync(engine, above: Floor + (1L << 40), raised: true);
+        Assert.True(await TakeAsync(engine) > Floor);
     }
 
     [Theory]
