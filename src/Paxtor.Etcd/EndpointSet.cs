@@ -239,6 +239,9 @@ internal sealed partial class EndpointSet : IDisposable
                 probe.Cancel();
                 endpoint.Probe = null;
                 endpoint.Reconnect();
+                if (endpoint.Silence == Silence.AnswersWithoutToken)
+                    login.Forget(probe.AuthToken);
+                endpoint.Silence = Silence.TimedOut;
                 OnProbeFailed(endpoint, "it did not respond in time");
             }
         }
@@ -266,9 +269,12 @@ internal sealed partial class EndpointSet : IDisposable
 
     private void Send(EtcdEndpoint endpoint)
     {
-        Probe probe = new(loop.Time.GetTimestamp(), guard.Expected);
+        Probe probe = new(loop.Time.GetTimestamp(), guard.Expected)
+        {
+            AuthToken = endpoint.Silence == Silence.TimedOut ? null : Token,
+        };
         endpoint.Probe = probe;
-        _ = CallAsync(endpoint, probe, Token);
+        _ = CallAsync(endpoint, probe, probe.AuthToken);
     }
 
 #pragma warning disable LOOP001 // It continues on the connection's thread, and posts the reply to the loop.
@@ -310,6 +316,8 @@ internal sealed partial class EndpointSet : IDisposable
             return;
         }
 
+        bool lackedToken = endpoint.Silence == Silence.TimedOut && Token is not null;
+        endpoint.Silence = lackedToken ? Silence.AnswersWithoutToken : Silence.None;
         if (isRejected)
             login.Forget(usedToken);
         if (login.IsNeeded)
@@ -475,6 +483,8 @@ internal sealed class EtcdEndpoint(Uri address, Func<GrpcChannel> connect)
     /// <summary>The reason why the last call or probe failed; empty after a success.</summary>
     public string Failure { get; set; } = "";
 
+    public Silence Silence { get; set; }
+
     /// <summary>Whether a probe of the member has ended.</summary>
     public bool IsSettled { get; set; }
 
@@ -500,6 +510,22 @@ internal sealed class EtcdEndpoint(Uri address, Func<GrpcChannel> connect)
     }
 }
 
+/// <summary>Tells a member that is silent from one that holds back only the requests with the user's token.</summary>
+/// <remarks>
+/// A member waits until it has applied the log entry that has issued a token. A restore starts the log anew, so the
+/// member neither accepts nor rejects an older token. Logins are too expensive to make one after every outage.
+/// </remarks>
+internal enum Silence
+{
+    None,
+
+    /// <summary>The last probe has timed out. The next one carries no token.</summary>
+    TimedOut,
+
+    /// <summary>The member has responded to that one. If it is silent again with the token, that is replaced.</summary>
+    AnswersWithoutToken,
+}
+
 /// <summary>A linearizable read that shows whether a member has a quorum.</summary>
 internal sealed class Probe(long sentAt, Expectation expected) : IDisposable
 {
@@ -509,6 +535,9 @@ internal sealed class Probe(long sentAt, Expectation expected) : IDisposable
     public long SentAt => sentAt;
 
     public Expectation Expected => expected;
+
+    /// <summary>The user's token that it carries, or null.</summary>
+    public string? AuthToken { get; init; }
 
     public CancellationToken Token => cancellation.Token;
 

@@ -62,7 +62,8 @@ public class EtcdCluster : IDisposable
     }
 
     /// <summary>Saves a snapshot for <see cref="RestoreSnapshot"/>.</summary>
-    public void SaveSnapshot() => Members[0].SaveSnapshot(folder["snapshot"]);
+    /// <param name="flags">The flags that etcdctl needs to connect.</param>
+    public void SaveSnapshot(params string[] flags) => Members[0].SaveSnapshot(folder["snapshot"], flags);
 
     /// <summary>
     /// Kills all members and restores their data. With etcd's default token, the cluster keeps its id.

@@ -90,7 +90,7 @@ public sealed class EtcdMember(string name, string directory, int clientPort, in
     }
 
     /// <summary>Saves a snapshot with etcdctl.</summary>
-    public void SaveSnapshot(string file) => Control("snapshot", "save", file);
+    public void SaveSnapshot(string file, params string[] flags) => Control([.. flags, "snapshot", "save", file]);
 
     /// <summary>Runs etcdctl against the member, and returns its output.</summary>
     /// <exception cref="InvalidOperationException">It has failed.</exception>

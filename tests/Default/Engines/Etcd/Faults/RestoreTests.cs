@@ -54,6 +54,27 @@ public sealed partial class RestoreTests : IAsyncLifetime
         Assert.True(again.Token > held.Token);
     }
 
+    /// <summary>etcd holds back a request until it has applied the log entry that has issued the auth token.</summary>
+    [Fact]
+    public async Task Restore_IsDetected_ByANodeThatHasLoggedIn()
+    {
+        await etcd.AddLimitedUserAsync();
+        EtcdOptions options = etcd.Options("app/");
+        (options.UserName, options.Password) = ("app", "secret");
+        PaxtorNode owner = await StartAsync("owner", options);
+        await using LockHandle held = await HoldAfterSnapshotAsync(owner, "--user=root:root");
+        etcd.RestoreSnapshot();
+        etcd.StartAll();
+
+        await Wait.UntilAsync(
+            () => held.Lost.IsCancellationRequested && owner.Status.Problem?.Contains("was restored") == true,
+            () => $"the detection: {owner.Status}"
+        );
+        await RaiseAsync(owner);
+        await using LockHandle again = await owner.Locks.AcquireAsync("k", Wait.Limit);
+        Assert.True(again.Token > held.Token);
+    }
+
     [Fact]
     public async Task Restore_WhoseRevisionHasCaughtUpUnseen_EndsTheSession()
     {
@@ -167,10 +188,10 @@ public sealed partial class RestoreTests : IAsyncLifetime
     private static Task UntilSessionAsync(PaxtorNode node) => Wait.UntilAsync(() => node.Status.SessionValid);
 
     /// <summary>Takes a lock that the snapshot lacks, under a session that it has.</summary>
-    private async Task<LockHandle> HoldAfterSnapshotAsync(PaxtorNode owner)
+    private async Task<LockHandle> HoldAfterSnapshotAsync(PaxtorNode owner, params string[] flags)
     {
         await UntilSessionAsync(owner);
-        etcd.SaveSnapshot();
+        etcd.SaveSnapshot(flags);
         await WriteAsync(owner, 100);
         return await owner.Locks.AcquireAsync("k", Wait.Limit);
     }
