@@ -52,7 +52,7 @@ internal sealed class ClusterState(PaxtorNode node, KeyViews keys, TimeProvider 
                 v.Endpoint,
                 v.IsReached,
                 Role: v.IsReached ? v.Role : null,
-                Works: v is { IsReached: true, HasQuorum: true },
+                Works: v.IsHealthy,
                 Lag: v is { IsReached: true, Role: not VoterRoleNames.Unknown } && last - v.AppliedIndex > UsualLag
                     ? last - v.AppliedIndex
                     : 0,

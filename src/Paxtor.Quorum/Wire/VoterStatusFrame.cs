@@ -82,6 +82,9 @@ internal readonly record struct VoterStatusFrame
     /// <summary>Whether it is a sole voter that serves nothing, because it has found another cluster.</summary>
     public bool IsSplit { get; init; }
 
+    /// <summary>Whether it does not vote yet. It may have the name of a listed voter that has lost its disk.</summary>
+    public bool IsLearner { get; init; }
+
     /// <summary>Writes the whole frame.</summary>
     public void Write(ProtoWriter writer)
     {
@@ -120,6 +123,7 @@ internal readonly record struct VoterStatusFrame
             split: IsSplit,
             storedBytes: StoredBytes,
             nameBytesMax: NameBytesMax,
+            learner: IsLearner,
             storeCapacity: StoreCapacity
         ).WriteFields(writer);
     }
@@ -150,6 +154,7 @@ internal readonly record struct VoterStatusFrame
             Voters = status.Voters.Count == 0 ? null : status.Voters.Select(ReadVoter),
             VoterNames = status.VoterNames.Count == 0 ? null : status.VoterNames.Strings(),
             IsSplit = status.Split,
+            IsLearner = status.Learner,
             StoredBytes = status.StoredBytes,
             NameBytesMax = status.NameBytesMax,
             StoreCapacity = status.StoreCapacity,

@@ -401,7 +401,7 @@ internal sealed partial class EmbeddedEngine(
             Name = voter.Name,
             Endpoint = voter.Endpoint,
             IsReached = reached,
-            Role = reached ? VoterRoleNames.Of(status.Role) : "",
+            Role = reached ? VoterRoleNames.Of(status) : "",
             Leader = Filled(status.Leader),
             HasQuorum = status.HasQuorum && !isRefused,
             Term = (long)status.Term,

@@ -31,11 +31,14 @@ internal static class VoterRoleNames
 {
     public const string Client = "client";
     public const string Starting = "starting";
+    public const string Learner = "learner";
 
     /// <summary>The role of a member of etcd that denies its status to this user.</summary>
     public const string Unknown = "unknown";
 
     public static string Of(LocalVoterStatus? status) => status is null ? Client : Of(status.Role);
+
+    public static string Of(VoterStatusFrame status) => status.IsLearner ? Learner : Of(status.Role);
 
     public static string Of(VoterRole role) =>
         role switch

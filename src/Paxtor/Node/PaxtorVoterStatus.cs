@@ -19,8 +19,8 @@ public sealed record PaxtorVoterStatus
     public required bool IsReached { get; init; }
 
     /// <summary>
-    /// The voter's role: <c>leader</c>, <c>follower</c>, <c>candidate</c>, or <c>forming</c> until its cluster is
-    /// bootstrapped.
+    /// The voter's role: <c>leader</c>, <c>follower</c>, <c>candidate</c>, <c>forming</c> until its cluster is
+    /// bootstrapped, or <c>learner</c> while it catches up after the loss of its data, and does not vote.
     /// </summary>
     /// <remarks>
     /// The role is <c>unknown</c> if etcd denies this user a member's status, as 3.5.28 to 3.5.31 and 3.6.0 to 3.6.11
@@ -71,4 +71,7 @@ public sealed record PaxtorVoterStatus
 
     /// <summary>Why the voter cannot work with the others, or null.</summary>
     public string? Problem { get; init; }
+
+    /// <summary>Whether it counts towards a quorum now.</summary>
+    internal bool IsHealthy => IsReached && HasQuorum && Role != Node.VoterRoleNames.Learner;
 }

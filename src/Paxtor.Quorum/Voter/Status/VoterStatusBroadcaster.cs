@@ -160,6 +160,7 @@ internal sealed class VoterStatusBroadcaster
             Voters = connection.MembersSent == MembersIndex ? null : voters,
             VoterNames = voterNames,
             IsSplit = Status.IsSplit,
+            IsLearner = core is not null && core.Configuration.IsLearner(core.Id),
         };
 
     private LocalVoterStatus Describe(RaftNode? raft, Id128 clusterId, string problem) =>

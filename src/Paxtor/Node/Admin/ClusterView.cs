@@ -32,7 +32,7 @@ internal sealed record ClusterView(
     {
         int majority = (voters.Count / 2) + 1;
         // A voter that works with the others may still report a problem, such as one of another voter.
-        int healthy = voters.Count(static v => v is { IsReached: true, HasQuorum: true });
+        int healthy = voters.Count(static v => v.IsHealthy);
         bool hasProblem = voters.Any(static v => v.Problem is not null);
         int reached = voters.Count(static v => v.IsReached);
         PaxtorVoterStatus? newest = voters.Where(static v => v.IsReached).MaxBy(static v => v.Revision);

@@ -41,6 +41,14 @@ public sealed class ClusterViewTests
     }
 
     [Fact]
+    public void Learner_IsNoHealthyVoter()
+    {
+        PaxtorVoterStatus[] two = [Working("n1@h", "leader"), Working("n2@h", "follower")];
+        ClusterView view = ClusterView.Of("c", [.. two, Working("n3@h", "learner")]);
+        Assert.Equal("quorum of 2 of 3 voters; 0 more may fail", view.Health);
+    }
+
+    [Fact]
     public void OneIsReached_ThatKnowsAQuorum()
     {
         ClusterView view = ClusterView.Of("c", [Working("n1@h", "leader"), Gone, Gone]);

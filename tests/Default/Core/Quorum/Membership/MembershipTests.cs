@@ -1,3 +1,5 @@
+using Paxtor.Node;
+using Paxtor.Quorum.Client;
 using Paxtor.Quorum.Membership;
 using Paxtor.Quorum.Tests.Voter.Kit;
 using Paxtor.Quorum.Wire;
@@ -22,7 +24,11 @@ public sealed class MembershipTests
         run.For(TimeSpan.FromSeconds(3));
         Assert.Null(victim.Voter!.Raft);
         Assert.Null(operates.Command(new MembershipCommand { Replaced = victim.Name }));
+        VoterLink link = run.Client.QuorumStore!.Voters.ToArray().Single(v => v.Name == victim.Name);
+        run.Until(() => link.Status.HasQuorum, "the new directory to hear the leader");
+        Assert.Equal("learner", VoterRoleNames.Of(link.Status));
         operates.WaitUntilReached();
+        run.Until(() => link.Status is { HasQuorum: true, IsLearner: false }, "the status of a voter");
         Assert.Equal(["v1@sim", "v2@sim", "v3@sim"], operates.VoterNames());
         Assert.NotNull(victim.Voter!.Raft);
         run.Until(() => victim.Voter.Status.Problem.Length == 0, "the problem to be over");
