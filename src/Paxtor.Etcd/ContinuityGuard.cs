@@ -42,6 +42,9 @@ internal sealed partial class ContinuityGuard(ILogger logger)
 
     private volatile string problem = "";
 
+    /// <summary>The id of the etcd cluster. 0 before the first response. Thread-safe.</summary>
+    public ulong Cluster => Volatile.Read(ref cluster);
+
     /// <summary>The highest revision that the cluster is known to have reached.</summary>
     public long Revision { get; private set; }
 

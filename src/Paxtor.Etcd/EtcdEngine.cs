@@ -49,6 +49,8 @@ internal sealed class EtcdEngine : StoreEngine
         return store;
     }
 
+    internal override ulong IdOf(ICoordinationStore store) => ((EtcdStore)store).Id;
+
     internal override SettingOrigin ReadServers() => read().EndpointList.FindOrigin();
 
     private EtcdSettings Read(string cluster, TimeSpan requestTimeout, ILogger? logger = null)

@@ -31,6 +31,7 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
     private readonly LastWriteCheck lastWrite;
     private readonly NarrowedReads narrowedReads;
     private readonly byte[] probeFrame;
+    private readonly ulong prefixHash;
     private readonly ILogger logger;
     private readonly Action? endSession;
     private bool setsFloor;
@@ -47,6 +48,7 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
         Loop = loop;
         Limits = settings.Limits;
         KeySpace keys = new(settings.Prefix);
+        prefixHash = Fnv1a.Hash(settings.Prefix, "");
         writer = new TransactionWriter(keys);
         reader = new TransactionReader(keys);
         this.logger = logger;
@@ -70,6 +72,9 @@ internal sealed partial class EtcdStore : ICoordinationStore, IStoreStatus, IVot
 
     /// <inheritdoc/>
     public StoreLimits Limits { get; }
+
+    /// <summary>Identifies the etcd cluster and the prefix. 0 before the first response. Thread-safe.</summary>
+    public ulong Id => guard.Cluster is not 0 and var cluster ? cluster ^ prefixHash : 0;
 
     /// <inheritdoc/>
     public bool HasQuorum => observers.HasQuorum;

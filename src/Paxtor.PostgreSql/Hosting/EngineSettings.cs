@@ -38,6 +38,8 @@ internal sealed record EngineSettings(
 
     public DatabaseReset Reset { get; init; } = new(isDevelopment: false);
 
+    public StoreIdentity Identity { get; } = new();
+
     /// <summary>The value of the column <c>cluster</c>. It is stored.</summary>
     public long ClusterId => BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(Cluster)));
 

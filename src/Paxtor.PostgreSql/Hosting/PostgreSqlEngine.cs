@@ -73,6 +73,8 @@ internal sealed class PostgreSqlEngine(EngineSources sources, Func<bool> isDevel
         );
     }
 
+    internal override ulong IdOf(ICoordinationStore store) => ((PostgreSqlStore)store).Id;
+
     internal override string[] ReadSilentPeers(ICoordinationStore store) => ((PostgreSqlStore)store).SilentPeers;
 
     internal override IReadOnlyList<string> ReadHosts() => sources.Read().Database.Hosts;

@@ -79,6 +79,9 @@ internal sealed class PostgreSqlStore : ICoordinationStore, IStoreStatus, IStore
 
     public OperatorSql Operator => new(settings);
 
+    /// <inheritdoc cref="StoreIdentity.Id"/>
+    public ulong Id => settings.Identity.Id;
+
     /// <inheritdoc/>
     public EventLoop Loop { get; }
 

@@ -15,7 +15,7 @@ internal sealed class TestEngine(TestCluster cluster, string setting) : StoreEng
 
     internal override TimeProvider Time => cluster.Time;
 
-    internal override ulong StoreId => (uint)cluster.GetHashCode();
+    internal override ulong IdOf(ICoordinationStore store) => (uint)cluster.GetHashCode();
 
     internal override void Check(string clusterName) => cluster.Check(clusterName);
 

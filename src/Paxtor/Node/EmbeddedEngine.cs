@@ -44,7 +44,7 @@ internal sealed partial class EmbeddedEngine(
     internal override bool IsExternal => false;
 
     // One half, which another thread reads atomically.
-    internal override ulong StoreId => store?.ClusterId.Low ?? 0;
+    internal override ulong IdOf(ICoordinationStore store) => ((QuorumStore)store).ClusterId.Low;
 
     /// <summary>The voter. Null on a node that does not vote.</summary>
     public QuorumVoter? Voter { get; private set; }

@@ -206,7 +206,7 @@ internal sealed partial class NodeRuntime
                 AdmitsOnlyMembers = Engine.IsExternal && Network is TcpNetwork,
                 Access = settings.Security.Access,
                 Cluster = settings.Cluster,
-                StoreId = () => Engine.StoreId,
+                StoreId = () => Engine.IdOf(Store),
                 CopiesMessages = settings.CopiesLocalMessages,
                 Services = application,
                 ServiceKey = settings.Options.Sources.Name,

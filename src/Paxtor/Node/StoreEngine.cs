@@ -97,8 +97,8 @@ public abstract class StoreEngine
     /// <summary>Identifies the voter's data directory. 0 on a node that has none.</summary>
     internal virtual ulong DirectoryId => 0;
 
-    /// <summary>Identifies the store within this process. 0 if it is unknown. Thread-safe.</summary>
-    internal virtual ulong StoreId => 0;
+    /// <summary>Identifies a node's store within this process. 0 while it is unknown. Thread-safe.</summary>
+    internal virtual ulong IdOf(ICoordinationStore store) => 0;
 
     /// <summary>Whether the store uses the connection to a node, so that it must stay open. On the loop.</summary>
     internal virtual bool Keeps(string name) => false;

@@ -70,6 +70,7 @@ internal sealed class StoreRoutines : IDisposable
     public void Open(long known)
     {
         new HistoryCheck(connection, settings, log).Run(known);
+        settings.Identity.Read(connection, settings);
         if (hasOwnBackend && !IsBorrowed)
             Run($"SELECT {schema}.paxtor_configure(false)");
     }

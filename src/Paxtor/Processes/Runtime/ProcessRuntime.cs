@@ -73,7 +73,7 @@ internal sealed partial class ProcessRuntime
     /// <summary>The name of the cluster.</summary>
     public string Cluster { get; init; } = "";
 
-    /// <summary>Tells clusters of one name apart. Returns 0 if the engine cannot, or not yet.</summary>
+    /// <summary>Tells clusters of one name apart. Returns 0 until the store has responded.</summary>
     public Func<ulong>? StoreId { get; init; }
 
     public ProcessDeclarations Declarations { get; }

@@ -1,6 +1,7 @@
 using Npgsql;
 using Paxtor.Coordination;
 using Paxtor.PostgreSql.Tests.Faults;
+using Paxtor.Tests.Names;
 using Paxtor.Tests.PostgreSql;
 
 namespace Paxtor.PostgreSql.Tests.Nodes;
@@ -9,6 +10,24 @@ namespace Paxtor.PostgreSql.Tests.Nodes;
 [Trait("Run", "Full")]
 public sealed class DatabaseTests(PostgreSqlServer server) : IClassFixture<PostgreSqlServer>
 {
+    [Fact]
+    public async Task References_AreEqual_OnlyInTheSameDatabaseAndSchema()
+    {
+        string database = EngineServer.At(server.Port, await server.CreateDatabaseAsync());
+        string alias = new NpgsqlConnectionStringBuilder(database) { Host = "localhost" }.ConnectionString;
+        await using EngineNodes nodes = new();
+        PaxtorNode[] all = await Task.WhenAll(
+            nodes.StartAsync("node", database),
+            nodes.StartAsync("same", alias),
+            nodes.StartAsync("schema", new PostgreSqlEngineOptions { ConnectionString = database, Schema = "other" }),
+            nodes.StartAsync("database", EngineServer.At(server.Port, await server.CreateDatabaseAsync()))
+        );
+        await Task.WhenAll(all.Select(static n => n.UntilSessionAsync()));
+
+        IClerk[] clerks = [.. all.Select(n => n.Processes.Get<IClerk>(ProcessRef.Named("clerk", all[0].Name)))];
+        Assert.Equal([true, false, false], clerks.Skip(1).Select(clerks[0].Equals));
+    }
+
     /// <summary>Runs alone: the nodes' first commits take turns, and one that waits for a second is reported.</summary>
     [Theory]
     [Trait("Run", "Alone")]
