@@ -207,6 +207,7 @@ internal sealed partial class NodeRuntime
                 Access = settings.Security.Access,
                 Cluster = settings.Cluster,
                 StoreId = () => Engine.IdOf(Store),
+                Section = settings.Section,
                 CopiesMessages = settings.CopiesLocalMessages,
                 Services = application,
                 ServiceKey = settings.Options.Sources.Name,

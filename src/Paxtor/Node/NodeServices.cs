@@ -87,6 +87,7 @@ internal sealed class NodeServices
         )
         {
             Access = options.Access,
+            Section = options.Section,
         };
         Processes.Remoting = Remoting;
         Names = new(Store, Sessions, Members, Processes, Starvation, loggers.CreateLogger("Paxtor.Names"));
@@ -229,6 +230,9 @@ internal sealed record NodeServicesOptions
 
     /// <summary>See <see cref="ProcessRuntime.StoreId"/>.</summary>
     public Func<ulong>? StoreId { get; init; }
+
+    /// <inheritdoc cref="NodeSettings.Section"/>
+    public string Section { get; init; } = PaxtorOptions.SectionName;
 
     /// <summary>See <see cref="ProcessRuntime.CopiesMessages"/>.</summary>
     public bool CopiesMessages { get; init; }

@@ -47,7 +47,7 @@ internal static partial class NodeWarnings
         string listed = string.Join(", ", SettingText.Split(settings.Origin.Entries));
         string advice = settings.Engine is { } engine
             ? $"Start {engine.Name} at {listed}, or correct {engine.ServersSetting}."
-            : $"Start a majority of the voters {listed}, or correct Paxtor:Quorum.";
+            : $"Start a majority of the voters {listed}, or correct {settings.Section}:Quorum.";
         if (problem is not null)
             advice = problem.Contains(Pause, StringComparison.Ordinal) ? problem : $"{advice} Last problem: {problem}";
         LogWaiting(log, settings.Name, advice);
@@ -71,7 +71,13 @@ internal static partial class NodeWarnings
                 .. listed.Where(static v => !v.IsConnected).Select(static v => $"{v.Name} at {v.Endpoint}"),
             ];
             if (missing.Length > 0)
-                LogNoQuorum(log, settings.Name, settings.Session.TimeToLive.TotalSeconds, string.Join(", ", missing));
+                LogNoQuorum(
+                    log,
+                    settings.Name,
+                    settings.Session.TimeToLive.TotalSeconds,
+                    string.Join(", ", missing),
+                    settings.Section
+                );
             return;
         }
 
@@ -83,7 +89,7 @@ internal static partial class NodeWarnings
         ];
         string[] others = [.. settings.Voters.Select(static v => v.Name).Except(votes)];
         if (others.Length > 0)
-            LogOldSeeds(log, string.Join(", ", others), string.Join(", ", votes));
+            LogOldSeeds(log, settings.Section, string.Join(", ", others), string.Join(", ", votes));
         timer.Arm(RepeatInterval);
     }
 
@@ -99,18 +105,18 @@ internal static partial class NodeWarnings
         EventId = 212,
         Level = LogLevel.Warning,
         Message = "{Node} found no quorum within {Seconds} s. Unreachable voters: {Voters}. Start them, or correct "
-            + "their endpoints in Paxtor:Quorum."
+            + "their endpoints in {Section}:Quorum."
     )]
-    private static partial void LogNoQuorum(ILogger logger, string node, double seconds, string voters);
+    private static partial void LogNoQuorum(ILogger logger, string node, double seconds, string voters, string section);
 
     [LoggerMessage(
         EventId = 215,
         Level = LogLevel.Warning,
-        Message = "Paxtor:Quorum lists nodes that are not voters: {Others}. The voters are {Voters}. Make those nodes "
-            + "voters with 'paxtor quorum replace' or 'set', or list the current voters in Paxtor:Quorum at the next "
+        Message = "{Section}:Quorum lists nodes that are not voters: {Others}. The voters are {Voters}. Make those "
+            + "nodes voters with 'paxtor quorum replace' or 'set', or list the current voters there at the next "
             + "deployment of this node."
     )]
-    private static partial void LogOldSeeds(ILogger logger, string others, string voters);
+    private static partial void LogOldSeeds(ILogger logger, string section, string others, string voters);
 
     [LoggerMessage(EventId = 211, Level = LogLevel.Warning, Message = "{Problem}")]
     private static partial void LogSecurityProblem(ILogger logger, string problem);

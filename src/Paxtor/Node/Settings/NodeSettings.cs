@@ -52,6 +52,9 @@ internal sealed class NodeSettings
     /// <summary>The credentials that the node uses at this moment.</summary>
     public TransportSecurity Security => Credentials.Now;
 
+    /// <summary>The node's section of the configuration, such as <c>Paxtor:orders</c>, for messages.</summary>
+    public string Section => Options.Sources.Section?.Path ?? PaxtorOptions.SectionName;
+
     public PauseSetting Pauses { get; init; } = PauseSetting.Off;
 
     public required TimeSpan RequestTimeout { get; init; }

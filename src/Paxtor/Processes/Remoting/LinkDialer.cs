@@ -55,8 +55,8 @@ internal sealed class LinkDialer(Remoting remoting, NodeLink link)
             else if (target is not null)
             {
                 link.Abandon(
-                    $"{Name} is unreachable, because it is not listening and has not connected to this node: set "
-                        + $"Paxtor:Listen on {(remoting.Listens ? Name : "one of the two nodes")}."
+                    $"{Name} is unreachable, because it is not listening and has not connected to this node: "
+                        + EndpointAdvice.ToListen(Name, remoting.Listens ? null : remoting.Section)
                 );
                 return;
             }
@@ -80,7 +80,7 @@ internal sealed class LinkDialer(Remoting remoting, NodeLink link)
         LastFailure = reason;
         if (!link.IsConnecting)
             return;
-        string advice = EndpointAdvice.For(opened is not null ? target?.Endpoint : null);
+        string advice = EndpointAdvice.For(opened is not null ? target?.Endpoint : null, remoting.Section);
         link.Abandon($"{Name} is unreachable: {reason.TrimEnd('.')}.{advice}");
     }
 
@@ -140,7 +140,10 @@ internal sealed class LinkDialer(Remoting remoting, NodeLink link)
                 ? $"no connection within {seconds} s{(LastFailure is null ? "" : $" ({LastFailure})")}"
             : remoting.Members.IsLoaded ? "no node with this name has a session"
             : "the nodes of the cluster are not known yet";
-        string advice = EndpointAdvice.For(link.Peer is null && opened is not null ? target?.Endpoint : null);
+        string advice = EndpointAdvice.For(
+            link.Peer is null && opened is not null ? target?.Endpoint : null,
+            remoting.Section
+        );
         link.Abandon($"{Name} is unreachable: {why}.{advice}");
     }
 }

@@ -133,6 +133,9 @@ internal sealed partial class Remoting : IRemoting, INetworkHandler
 
     public EarlyCalls EarlyCalls { get; }
 
+    /// <summary>This node's section of the configuration, for messages.</summary>
+    public required string Section { get; init; }
+
     public CallTimeoutSweeper Sweeper => runtime.Sweeper;
 
     public ProcessRuntime Runtime => runtime;

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Configuration;
 using Paxtor.Processes;
 
 namespace Paxtor.Tests.Processes.Remoting;
@@ -158,6 +159,20 @@ public sealed class NodeLossTests
         Assert.Equal(2, await probe.AddAsync(2));
         (_, probe) = await nodes.ProbeAsync("c", "b", board);
         Assert.Equal(3, await probe.AddAsync(3));
+    }
+
+    [Fact]
+    public async Task NamedNode_IsToldOfTheListenInItsOwnSection()
+    {
+        IConfigurationSection section = new ConfigurationBuilder().Build().GetSection("Paxtor:orders");
+        await using Nodes nodes = await Nodes.StartAsync();
+        await nodes.AddAsync("c", listens: false, options => options.Sources.Section = section);
+        await nodes.AddAsync("d", listens: false);
+        await nodes.SettleAsync();
+        NodeUnreachableException error = await Assert.ThrowsAsync<NodeUnreachableException>(() =>
+            nodes.ProbeAsync("d", "c", board)
+        );
+        Assert.Contains("Paxtor:orders:Listen on this node", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
