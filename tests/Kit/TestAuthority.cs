@@ -26,6 +26,9 @@ public sealed class TestAuthority : IDisposable
 
     public string AuthorityFile => folder["ca.pem"];
 
+    /// <summary>Written by <see cref="Revoke"/>.</summary>
+    public string RevocationFile => folder["revoked.pem"];
+
     /// <summary>Writes a private file with a node's certificate and key.</summary>
     /// <returns>The path of the file.</returns>
     public string Issue(string node, bool rsa = false)
@@ -42,6 +45,27 @@ public sealed class TestAuthority : IDisposable
         if (!OperatingSystem.IsWindows())
             File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         return file;
+    }
+
+    /// <summary>Replaces the <see cref="RevocationFile"/> by one that lists the certificates in some files.</summary>
+    public void Revoke(params string[] files)
+    {
+        CertificateRevocationListBuilder list = new();
+        foreach (string file in files)
+        {
+            using X509Certificate2 certificate = X509Certificate2.CreateFromPem(File.ReadAllText(file));
+            list.AddEntry(certificate);
+        }
+
+        byte[] der = list.Build(
+            name,
+            X509SignatureGenerator.CreateForECDsa(key),
+            crlNumber: 1,
+            DateTimeOffset.UtcNow.AddDays(1),
+            HashAlgorithmName.SHA256,
+            X509AuthorityKeyIdentifierExtension.CreateFromSubjectKeyIdentifier([1])
+        );
+        File.WriteAllText(RevocationFile, PemEncoding.WriteString("X509 CRL", der));
     }
 
     public void Dispose()

@@ -47,6 +47,10 @@ internal abstract class TransportSecurity : IDisposable
     /// <param name="now">The current time.</param>
     public virtual string? ProblemAt(DateTimeOffset now) => null;
 
+    /// <summary>Says that this node's own revocation list contains its certificate. Otherwise null.</summary>
+    /// <remarks>A peer that rejects the certificate does not say why.</remarks>
+    public string? Revocation { get; private protected init; }
+
     /// <summary>The ids of the secrets or root CAs that this node trusts, in the order they were configured.</summary>
     /// <remarks>
     /// An id is 32 bits of a hash, written as eight hexadecimal digits, and is the same for all holders of a secret. It
@@ -244,6 +248,10 @@ internal sealed class CertificateSecurity : TransportSecurity
         intermediates = [.. authorities.Except(this.authorities.Select(static a => a.Certificate))];
         Accepted = [.. this.authorities.Select(static a => a.Id)];
         this.revoked = revoked;
+        if (revoked?.Contains(RevocationList.KeyOf(certificate)) == true)
+            Revocation =
+                $"The node's certificate, with the serial number {certificate.SerialNumber}, was revoked, and other "
+                + "nodes reject it: issue a new one.";
         Expires = new DateTimeOffset(certificate.NotAfter);
     }
 
@@ -273,6 +281,8 @@ internal sealed class CertificateSecurity : TransportSecurity
 
     public override string? ProblemAt(DateTimeOffset now)
     {
+        if (Revocation is not null)
+            return Revocation;
         TimeSpan left = Expires!.Value - now;
         if (left >= RenewBefore)
             return null;

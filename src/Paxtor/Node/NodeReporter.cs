@@ -29,6 +29,7 @@ internal sealed class NodeReporter(NodeRuntime node)
             Session? session = runs ? node.Services?.Sessions.Valid : null;
             string? problem =
                 node.Failure.Error is { } error ? error.Message
+                : node.Settings.Security.Revocation is { } revocation ? revocation
                 : now.Problem.Length > 0 ? now.Problem
                 : node.Services?.Sessions.ProtocolProblem;
             return new PaxtorNodeStatus(

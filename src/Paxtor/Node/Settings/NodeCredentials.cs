@@ -36,6 +36,8 @@ internal sealed partial class NodeCredentials : IAsyncDisposable
         // Before the files are used: a later change of them is noticed.
         seen = judged = setting.Fingerprint();
         now = setting.Read();
+        if (now.Revocation is { } revocation)
+            throw new PaxtorConfigurationException($"Paxtor:CertificateFile and Paxtor:RevocationFile: {revocation}");
     }
 
     /// <summary>The credentials that the node uses.</summary>
@@ -126,6 +128,9 @@ internal sealed partial class NodeCredentials : IAsyncDisposable
             now = read;
             problem = null;
             LogChanged(log, string.Join(", ", read.Accepted));
+            // The list is used all the same, since it may revoke other nodes too.
+            if (read.Revocation is { } revocation)
+                LogUnusable(log, revocation);
         }
         catch (Exception e) when (e is PaxtorConfigurationException or TransportException or CryptographicException)
         {

@@ -88,6 +88,42 @@ public sealed class NodeCredentialsTests : IDisposable
         Assert.Equal(AccessRole.Operator, credentials.Now.Access.Role);
     }
 
+    [Fact]
+    public async Task OwnCertificate_Revoked_IsReported_AndRefusedAtTheNextStart()
+    {
+        using TestAuthority authority = new();
+        string own = authority.Issue("a@localhost");
+        authority.Revoke(authority.Issue("b@localhost"));
+        await using (PaxtorNode node = await StartAsync())
+        {
+            authority.Revoke(own);
+            await Wait.UntilAsync(() =>
+                log.Lines.Any(static l => l.Contains("has reloaded", StringComparison.Ordinal))
+            );
+            Assert.Contains("was revoked", node.Status.Problem, StringComparison.Ordinal);
+            Assert.Contains("was revoked", node.SecurityProblem, StringComparison.Ordinal);
+            await Wait.UntilAsync(() => log.Lines.Any(static l => l.Contains("was revoked", StringComparison.Ordinal)));
+        }
+
+        Exception error = await Assert.ThrowsAsync<PaxtorConfigurationException>(StartAsync);
+        Assert.Contains("was revoked", error.Message, StringComparison.Ordinal);
+
+        Task<PaxtorNode> StartAsync() =>
+            PaxtorNode.StartAsync(
+                new PaxtorOptions
+                {
+                    Name = "a@localhost",
+                    Quorum = { PaxtorOptions.SingleQuorum },
+                    Durability = DurabilityMode.Memory,
+                    CertificateFile = own,
+                    AuthorityFile = authority.AuthorityFile,
+                    RevocationFile = authority.RevocationFile,
+                    CredentialInterval = TimeSpan.FromMilliseconds(10),
+                }.Patient(),
+                log
+            );
+    }
+
     private NodeCredentials Start(string text)
     {
         Write(text);
