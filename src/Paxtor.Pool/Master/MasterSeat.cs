@@ -16,6 +16,9 @@ internal sealed class MasterSeat
     private static readonly StoreKey RecordKey = StoreKey.FromText("paxtor/pool/master");
     private static readonly TimeSpan Again = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>A standby waits for as long as the master lives, which is no slow wait.</summary>
+    private static readonly LockOptions AsStandby = new() { IsStandby = true };
+
     private readonly PaxtorNode node;
     private readonly LockHandle held;
     private long revision;
@@ -43,12 +46,10 @@ internal sealed class MasterSeat
     {
         while (true)
         {
-            MasterSeat seat = new(
-                node,
-                await node
-                    .Locks.AcquireAsync("paxtor.pool.master", cancellationToken: cancellationToken)
-                    .ConfigureAwait(false)
-            );
+            LockResult granted = await node
+                .Locks.LockAsync("paxtor.pool.master", AsStandby, cancellationToken)
+                .ConfigureAwait(false);
+            MasterSeat seat = new(node, granted.Handle!);
             try
             {
                 seat.Learn(await seat.CommitAsync(Operation.Get(RecordKey)).ConfigureAwait(false));

@@ -211,6 +211,7 @@ internal sealed partial class PoolNode : IAsyncDisposable
             Listen = ListenOn(name.Split('@', 2)[^1]),
             Secret = credentials.Secret,
             IsLoopbackOnly = credentials.IsLoopbackOnly,
+            IsQuorumGenerated = true, // it names the first master, also after a failover
             StopTimeout = StopTimeout,
             OnFatal = error => node.LoseMaster($"The pool's node has failed: {error.Message}"),
             SurvivePauses = false, // the deadlines of workers count in real time

@@ -22,7 +22,7 @@ internal static partial class NodeWarnings
         Action<string, Exception> onCallbackFailed = (kind, error) => LogCallbackFailed(node.Log, kind, error);
         ApplicationCode.Failed += onCallbackFailed;
         node.Shutdown.Add(StopPhase.Abort, () => ApplicationCode.Failed -= onCallbackFailed);
-        if (node.Store is QuorumStore quorum)
+        if (node.Store is QuorumStore quorum && !node.Settings.Options.IsQuorumGenerated)
             node.After(node.Settings.Session.TimeToLive, timer => CheckVoters(node.Settings, quorum, timer, node.Log));
         node.After(node.Loop.Timeouts.FirstQuorum, _ =>
         {

@@ -261,7 +261,7 @@ internal sealed class RequestRouter(
         if (outbox.TrySend(leader, request))
             return true;
         if (forwards.TryTake(leader, id, out Forwarded unsent))
-            Refuse(unsent.Origin, "the send queue to the leader is full");
+            Refuse(unsent.Origin, "the connection to the leader has failed, or is congested");
         return true;
     }
 

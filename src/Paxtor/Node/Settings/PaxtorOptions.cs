@@ -186,6 +186,9 @@ public sealed class PaxtorOptions
     /// </summary>
     internal bool JoinsVoters { get; set; }
 
+    /// <summary>Whether Paxtor has set <see cref="Quorum"/> itself, so that nobody is asked to correct it.</summary>
+    internal bool IsQuorumGenerated { get; set; }
+
     /// <summary>
     /// The number of log entries after which a voter takes a snapshot. Set by tests that need many snapshots.
     /// </summary>

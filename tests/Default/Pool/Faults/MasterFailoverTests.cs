@@ -261,6 +261,12 @@ public sealed class MasterFailoverTests(ITestOutputHelper output)
                 )
             );
             Assert.Contains("does not accept jobs", refused.Message, StringComparison.Ordinal);
+            // Otherwise their wait would be logged as slow.
+            IReadOnlyList<LockQueueEntry> seat = await Wait.ForAsync(
+                () => pool.Member.Node.Locks.GetQueueAsync("paxtor.pool.master"),
+                static queue => queue.Count == 3
+            );
+            Assert.All(seat.Skip(1), static waiter => Assert.True(waiter.IsStandby));
             Assert.Equal(3, workers.Programs.Length);
             // They go on without this process. So nothing waits for their end when it has crashed.
             Assert.DoesNotContain(workers.Programs, WorkerProcesses.IsOfThisProcess);
