@@ -45,7 +45,7 @@ internal sealed class QueueStartCheck(IServiceCollection registered, IServicePro
     private async Task InScopeAsync(string cluster, Action<IServiceProvider> check)
     {
         AsyncServiceScope scope = services.CreateAsyncScope();
-        ScopeOwner.Set(scope.ServiceProvider, cluster);
+        ScopeOwner.SetCluster(cluster);
         await using (scope.ConfigureAwait(false))
             check(scope.ServiceProvider);
     }

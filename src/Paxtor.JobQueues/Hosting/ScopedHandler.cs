@@ -34,7 +34,7 @@ internal sealed class ScopedHandler<TJob>(
         await using (scope.ConfigureAwait(true))
         {
             IServiceProvider services = scope.ServiceProvider;
-            ScopeOwner.Set(services, cluster);
+            ScopeOwner.SetCluster(cluster);
             Func<Task> run = () => StartHandlerAsync(services, job, attempt);
             foreach (IQueuedJobFilter filter in services.GetServices<IQueuedJobFilter>().Reverse())
             {

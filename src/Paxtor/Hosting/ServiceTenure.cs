@@ -64,7 +64,7 @@ internal sealed class ServiceTenure(
             AsyncServiceScope scope = scopes.CreateAsyncScope();
             await using (scope.ConfigureAwait(false))
             {
-                ScopeOwner.Set(scope.ServiceProvider, registration.Cluster);
+                ScopeOwner.SetCluster(registration.Cluster);
                 scope.ServiceProvider.GetRequiredService<SingletonTenureAccessor>().Tenure = tenure;
                 object service = ActivatorUtilities.CreateInstance(
                     scope.ServiceProvider,

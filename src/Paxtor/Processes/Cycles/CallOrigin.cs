@@ -17,6 +17,9 @@ internal sealed class CallOrigin
         set => Ambient.Value = value;
     }
 
+    /// <inheritdoc cref="ProcessRuntime.ServiceKey"/>
+    public string ServiceKey { get; init; } = "";
+
     /// <summary>Whether the code belongs to an <see cref="InterleavedCall"/>, unlike a start or a stop.</summary>
     public bool IsInterleaved { get; init; }
 

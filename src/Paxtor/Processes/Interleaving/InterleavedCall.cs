@@ -9,7 +9,12 @@ internal sealed class InterleavedCall(ProcessCell cell, ProcessMessage message, 
     private volatile bool hasBegun;
 
     public CallOrigin Origin { get; } =
-        new() { IsInterleaved = true, IsReadOnly = message is ICallMessage { Method.Interleaves: true } };
+        new()
+        {
+            ServiceKey = cell.Runtime.ServiceKey,
+            IsInterleaved = true,
+            IsReadOnly = message is ICallMessage { Method.Interleaves: true },
+        };
 
     /// <summary>Whether it runs although its process exits. Under the cell's lock.</summary>
     public bool IsAdmitted { get; set; }

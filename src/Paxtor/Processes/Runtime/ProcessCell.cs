@@ -89,7 +89,8 @@ internal sealed class ProcessCell : ProcessContext, IThreadPoolWorkItem, IMailbo
     /// <summary>The message whose handler runs or is pending, and its number, as messages are reused. For reports.</summary>
     public (ProcessMessage? Message, int Number) Running => (Volatile.Read(ref running), Volatile.Read(ref begun));
 
-    public CallOrigin Origin => field ?? Interlocked.CompareExchange(ref field, new(), null) ?? field;
+    public CallOrigin Origin =>
+        field ?? Interlocked.CompareExchange(ref field, new() { ServiceKey = runtime.ServiceKey }, null) ?? field;
 
     public Interleaver? Interleaver => kind.Interleaves ? extras!.Interleaver : null;
 

@@ -56,7 +56,7 @@ internal sealed class ProcessResources(ProcessCell cell)
         if (Scope is null)
         {
             Scope = cell.Runtime.Services!.CreateScope();
-            ScopeOwner.Set(Scope.ServiceProvider, cell.Runtime.ServiceKey, cell);
+            ScopeOwner.SetActor(Scope.ServiceProvider, cell);
         }
 
         return Scope.ServiceProvider;

@@ -10,6 +10,9 @@ namespace Paxtor.Processes;
 /// </summary>
 internal sealed class ScopeOwner
 {
+    /// <summary>The named node of the singleton or job that is running. An actor's is in its origin.</summary>
+    private static readonly AsyncLocal<string?> RunningFor = new();
+
     /// <summary>The name that was given to <c>AddPaxtor</c>. Empty for the unnamed node.</summary>
     public string Cluster { get; private set; } = "";
 
@@ -25,11 +28,21 @@ internal sealed class ScopeOwner
         services.TryAddSingleton<SingletonProbe>();
     }
 
-    /// <summary>Names the owner of a new scope, before any service is created in it.</summary>
-    public static void Set(IServiceProvider scope, string cluster, ProcessCell? process = null)
+    /// <summary>Names the actor of a new scope, before any service is created in it.</summary>
+    public static void SetActor(IServiceProvider scope, ProcessCell process)
     {
-        if ((cluster.Length > 0 || process is not null) && scope.GetService<ScopeOwner>() is { } owner)
-            (owner.Cluster, owner.Process) = (cluster, process);
+        if (scope.GetService<ScopeOwner>() is { } owner)
+            (owner.Cluster, owner.Process) = (process.Runtime.ServiceKey, process);
+    }
+
+    /// <summary>
+    /// Names the node for all scopes that the calling async method uses, including those that the application's code
+    /// creates, as background services often do.
+    /// </summary>
+    public static void SetCluster(string cluster)
+    {
+        if (cluster.Length > 0)
+            RunningFor.Value = cluster;
     }
 
     /// <summary>Finds the actor, or the work of a named node, for which a service is made.</summary>
@@ -48,7 +61,10 @@ internal sealed class ScopeOwner
         if (ReferenceEquals(services, services.GetRequiredService<RootServices>().Services))
             return null;
         ScopeOwner owner = services.GetRequiredService<ScopeOwner>();
-        return owner is { Cluster: "", Process: null } ? null : owner;
+        if (owner.Process is not null)
+            return owner;
+        string? cluster = CallOrigin.Current?.ServiceKey ?? RunningFor.Value;
+        return string.IsNullOrEmpty(cluster) ? null : new ScopeOwner { Cluster = cluster };
     }
 
     /// <summary>The services outside of any scope. Do not get scoped services from them.</summary>

@@ -47,7 +47,9 @@ public sealed class LostAttemptTests : QueueCluster
     [Fact]
     public async Task NodeWithAHandler_HasTheGrace()
     {
-        PaxtorNode node = (await StartAsync(add: static s => s.Configure<PaxtorOptions>(static o => o.OnLost = null))).Services.GetRequiredService<PaxtorNode>();
+        PaxtorNode node = (
+            await StartAsync(add: static s => s.Configure<PaxtorOptions>(static o => o.OnLost = null))
+        ).Services.GetRequiredService<PaxtorNode>();
         Assert.Equal(TimeSpan.FromSeconds(10), node.Started.Settings.Session.Grace);
     }
 }

@@ -14,7 +14,7 @@ public sealed class NamedClusterTests
     [InlineData("job", false)]
     [InlineData("actor", true)]
     [InlineData("actor", false)]
-    public async Task Work_AndItsScopedServices_UseTheirOwnCluster(string kind, bool hasUnnamedNode)
+    public async Task Work_ItsServices_AndItsOwnScopes_UseTheirOwnCluster(string kind, bool hasUnnamedNode)
     {
         HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(new() { EnvironmentName = "Staging" });
         builder.ConfigureContainer(
@@ -40,7 +40,7 @@ public sealed class NamedClusterTests
 
         Seen result = await seen.Task.WaitAsync(Wait.Limit);
 
-        Assert.Equal([orders.Name, orders.Name], result.Holders);
+        Assert.Equal([orders.Name, orders.Name, orders.Name], result.Holders);
         Assert.Same(services.GetRequiredKeyedService<INames>("orders"), result.Repository.Names);
         Assert.Same(orders.Jobs, result.Repository.Jobs);
         Assert.Equal(
@@ -78,13 +78,20 @@ public sealed class NamedClusterTests
     }
 
     [Process("work")]
-    public sealed class Work(ILocks locks, Repository repository, TaskCompletionSource<Seen> seen)
-        : BackgroundService,
-            IJobHandler<string>,
-            IWork
+    public sealed class Work(
+        ILocks locks,
+        Repository repository,
+        IServiceScopeFactory scopes,
+        TaskCompletionSource<Seen> seen
+    ) : BackgroundService, IJobHandler<string>, IWork
     {
-        public async Task LookAsync() =>
-            seen.TrySetResult(new Seen([await HolderAsync(locks), await HolderAsync(repository.Locks)], repository));
+        public async Task LookAsync()
+        {
+            string[] injected = [await HolderAsync(locks), await HolderAsync(repository.Locks)];
+            await using AsyncServiceScope own = scopes.CreateAsyncScope();
+            string created = await HolderAsync(own.ServiceProvider.GetRequiredService<ILocks>());
+            seen.TrySetResult(new Seen([.. injected, created], repository));
+        }
 
         public Task RunAsync(string job, JobAttempt attempt, CancellationToken cancellationToken) => LookAsync();
 

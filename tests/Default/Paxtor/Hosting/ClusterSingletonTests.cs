@@ -123,7 +123,9 @@ public sealed class ClusterSingletonTests
             services.AddClusterSingleton<Plain>("k", static o => o.BackOff = TimeSpan.Zero)
         );
         Assert.Throws<ArgumentOutOfRangeException>(() =>
-            services.AddClusterSingleton<Plain>("k", static o => (o.BackOff, o.MaxBackOff) = (TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(1)))
+            services.AddClusterSingleton<Plain>("k", static o =>
+                (o.BackOff, o.MaxBackOff) = (TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(1))
+            )
         );
         Assert.Throws<ArgumentException>(() => services.AddClusterSingleton<Plain>(default(LockKey)));
     }

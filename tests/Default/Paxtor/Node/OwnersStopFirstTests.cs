@@ -116,7 +116,10 @@ public sealed class OwnersStopFirstTests
         await using PaxtorNode node = await SingleAsync(static o => o.SessionCrashDelay = TimeSpan.FromSeconds(29.5));
         await using LockHandle held = await node.Locks.AcquireAsync("k", Wait.Limit);
         Coordination.LeaseId lease = node.LockService!.Sessions.Valid!.Lease;
-        Assert.Equal(TimeSpan.FromSeconds(120 + 10 + 30), await node.OnStoreAsync(store => store.KeepAliveAsync(lease)));
+        Assert.Equal(
+            TimeSpan.FromSeconds(120 + 10 + 30),
+            await node.OnStoreAsync(store => store.KeepAliveAsync(lease))
+        );
     }
 
     [Fact]

@@ -260,7 +260,10 @@ public sealed class PauseSettingTests
     public void Member_AsksForNoLongerLeaseThanVotersGrant()
     {
         PaxtorOptions options = new() { SurvivePauses = true, SessionCrashDelay = TimeSpan.FromSeconds(1.5) };
-        Assert.Equal(TimeSpan.FromSeconds(3588), PauseSetting.Read(options, false, [], AccessRole.Member, TimeSpan.Zero).Allowance);
+        Assert.Equal(
+            TimeSpan.FromSeconds(3588),
+            PauseSetting.Read(options, false, [], AccessRole.Member, TimeSpan.Zero).Allowance
+        );
     }
 
     [Fact]
