@@ -85,7 +85,7 @@ internal sealed class QueueRegistration(string name, Type jobType, string cluste
             return;
         Handler = HandlerRegistration.Add<TJob, THandler>(services);
         services.Configure<PaxtorOptions>(cluster, options =>
-            options.Work.Add(new DeclaredWork(WorkKind.Queue, name, typeof(THandler)))
+            options.Work.Add(new DeclaredWork(WorkKind.Queue, name, typeof(THandler)) { Job = typeof(TJob) })
         );
     }
 

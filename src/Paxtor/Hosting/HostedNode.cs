@@ -28,6 +28,7 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
     private readonly CancellationTokenSource finishTimeOver = new();
     private Task? starting;
     private Exception? failure;
+    private bool isStopping;
 
     /// <summary>The token of requests that hold up the host's start. None for those before it.</summary>
     private CancellationToken hostStart;
@@ -53,6 +54,7 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
         settings.HasHost = lifetime is not null;
         settings.Options.StopTimeout = timeouts.StopTimeout(options);
         Node = new PaxtorNode(settings, loggers, services) { StartOnRequest = StartEarlyAsync };
+        work.Opened.UnsafeRegister(_ => TakeWork(), null);
         // Tests often remove all hosted services, and NodeLifetime with them.
         lifetime?.ApplicationStarted.UnsafeRegister(_ => OnHostStarted(), null);
         lifetime?.ApplicationStopping.UnsafeRegister(_ => Node.Requests.OnHostStopping(), null);
@@ -128,16 +130,17 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
     /// <summary>Returns the error of <see cref="Fail"/> once, since a host may be stopped twice.</summary>
     public Exception? TakeFailure() => Interlocked.Exchange(ref failure, null);
 
-    public void OnHostStarted()
-    {
-        work.OnHostStarted();
-        Node.SetTakesWork(true);
-    }
+    public void OnHostStarted() => work.OnHostStarted();
 
     /// <param name="deadline">Cancelled when the host waits no longer.</param>
     public void OnHostStopping(CancellationToken deadline)
     {
-        Node.SetTakesWork(false);
+        lock (gate)
+        {
+            isStopping = true;
+            Node.SetTakesWork(false);
+        }
+
         finishTimeOver.CancelAfter(timeouts.FinishTime(options));
         deadline.UnsafeRegister(_ => finishTimeOver.Cancel(), null);
     }
@@ -157,6 +160,15 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 #pragma warning restore VSTHRD002
 
+    private void TakeWork()
+    {
+        lock (gate)
+        {
+            if (!isStopping)
+                Node.SetTakesWork(true);
+        }
+    }
+
     private Task StartEarlyAsync()
     {
         lock (gate)
@@ -174,8 +186,6 @@ internal sealed partial class HostedNode : IAsyncDisposable, IDisposable
         try
         {
             await Node.StartAsync(cancellationToken).ConfigureAwait(false);
-            if (work.HasHostStarted)
-                Node.SetTakesWork(true);
             BeginApplicationCheck();
             DevelopmentDefaults.IgnoreInGit(settings.DataDirectory, environment, log);
             DevelopmentPort.Publish(options, Node);

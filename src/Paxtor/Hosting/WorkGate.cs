@@ -1,6 +1,6 @@
 namespace Paxtor.Hosting;
 
-/// <summary>Holds back a node's singletons and queues until it may run them. Thread-safe.</summary>
+/// <summary>Holds back a node's singletons, queues and actors until it may run them. Thread-safe.</summary>
 #pragma warning disable CA1001 // The source has no timer.
 internal sealed class WorkGate
 #pragma warning restore CA1001
@@ -39,8 +39,10 @@ internal sealed class WorkGate
     {
         lock (gate)
         {
-            if (hasHostStarted && isAccepted)
-                opened.Cancel();
+            if (!hasHostStarted || !isAccepted)
+                return;
         }
+
+        opened.Cancel();
     }
 }

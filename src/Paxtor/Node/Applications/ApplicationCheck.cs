@@ -14,7 +14,7 @@ namespace Paxtor.Node;
 /// </summary>
 /// <remarks>
 /// A project that was renamed with its namespace looks like a second application whose classes happen to have the same
-/// simple names. Only the first kind starts when all instances of the recorded application are gone.
+/// simple names. It counts as renamed if it has never met a running instance of the recorded application.
 /// </remarks>
 [OnLoop]
 internal sealed partial class ApplicationCheck(NodeRuntime node)
@@ -73,8 +73,7 @@ internal sealed partial class ApplicationCheck(NodeRuntime node)
     /// <returns>Null if it must be repeated.</returns>
     private async ValueTask<List<string>?> TryAsync(DeclaredWork[] work)
     {
-        List<string> refusals = [];
-        List<(StoreKey Key, long Revision, byte[] Value)> changes = [];
+        List<Decision> decisions = [];
         try
         {
             foreach (DeclaredWork[] part in work.Chunk(PartKeys))
@@ -83,12 +82,7 @@ internal sealed partial class ApplicationCheck(NodeRuntime node)
                     Transaction.Of([.. part.Select(static w => Operation.Get(WorkOwner.KeyOf(w)))])
                 );
                 foreach ((DeclaredWork own, OperationResult result) in part.Zip(read.Results))
-                {
-                    KeyValue? stored = result.First;
-                    byte[]? value = (await DecideAsync(own, stored, refusals))?.Encode();
-                    if (value is not null && stored?.Value.Span.SequenceEqual(value) != true)
-                        changes.Add((WorkOwner.KeyOf(own), stored?.ModRevision ?? 0, value));
-                }
+                    decisions.Add(await DecideAsync(own, result.First));
             }
         }
         catch (StoreException e) when (e is NoQuorumException or OutcomeUnknownException)
@@ -98,33 +92,39 @@ internal sealed partial class ApplicationCheck(NodeRuntime node)
         catch (InvalidStoreRequestException e)
         {
             LogNotRecorded(node.Log, e.Message);
-            return refusals;
         }
 
-        return refusals.Count > 0 || await TryWriteAsync(changes) ? refusals : null;
+        // A refused application records nothing as its own.
+        List<Decision> refused = decisions.FindAll(static decision => decision.Refusal is not null);
+        if (!await TryWriteAsync(refused.Count > 0 ? refused : decisions))
+            return null;
+        foreach (Decision renamed in decisions.Where(decision => refused.Count == 0 && decision.FormerName is not null))
+            LogRenamed(node.Log, renamed.Work, renamed.FormerName!, Application);
+        return refused.ConvertAll(static decision => decision.Refusal!);
     }
 
-    /// <summary>Returns the record to store, or adds a refusal.</summary>
-    private async ValueTask<WorkOwner?> DecideAsync(DeclaredWork work, KeyValue? stored, List<string> refusals)
+    private async ValueTask<Decision> DecideAsync(DeclaredWork work, KeyValue? stored)
     {
-        WorkOwner own = WorkOwner.Of(Application, work.Class);
+        WorkOwner own = WorkOwner.Of(Application, work);
         if (Read(stored) is not { } owner)
-            return own;
+            return new Decision(work, stored, own);
         if (owner.Admit(own) is { } shared)
-            return shared;
-        string? running = await FindRunningAsync(owner);
-        if (running is null && owner.SimpleClass == own.SimpleClass)
-            return own;
+            return new Decision(work, stored, shared);
         string other = owner.Applications[0];
-        refusals.Add(
-            VisibleText.Line(
+        string? running = await FindRunningAsync(owner);
+        if (running is null && owner.MayBecome(own))
+            return new Decision(work, stored, own) { FormerName = other };
+
+        // Its platform restarts a refused application until, some day, the owner is down.
+        return new Decision(work, stored, owner.MayBecome(own) ? owner.WithRefused(Application) : owner)
+        {
+            Refusal = VisibleText.Line(
                 $"{work} belongs to the application '{other}' ({owner.Class})"
                     + (running is null ? "" : $", which runs on {running}")
                     + $". This application, '{Application}' ({own.Class}), would take its work. Give each application "
                     + $"its own Paxtor:Cluster. If both are one application, set Paxtor:Application to '{other}'."
-            )
-        );
-        return null;
+            ),
+        };
     }
 
     private WorkOwner? Read(KeyValue? stored)
@@ -153,15 +153,15 @@ internal sealed partial class ApplicationCheck(NodeRuntime node)
     }
 
     /// <returns>False if another node has changed a record meanwhile, or the store has not answered.</returns>
-    private async ValueTask<bool> TryWriteAsync(List<(StoreKey Key, long Revision, byte[] Value)> changes)
+    private async ValueTask<bool> TryWriteAsync(List<Decision> decisions)
     {
         try
         {
-            foreach ((StoreKey Key, long Revision, byte[] Value)[] part in changes.Chunk(PartKeys))
+            foreach (Decision[] part in decisions.Where(static decision => decision.IsChange).Chunk(PartKeys))
             {
                 Transaction write = new(
-                    [.. part.Select(static change => Compare.ModIs(change.Key, change.Revision))],
-                    [.. part.Select(static change => Operation.Put(change.Key, change.Value))],
+                    [.. part.Select(static d => Compare.ModIs(d.Key, d.Stored?.ModRevision ?? 0))],
+                    [.. part.Select(static d => Operation.Put(d.Key, d.Owner.Encode()))],
                     []
                 );
                 if (!(await Store.CommitAsync(write)).Succeeded)
@@ -186,4 +186,26 @@ internal sealed partial class ApplicationCheck(NodeRuntime node)
             + "next start tries again. {Reason}"
     )]
     private static partial void LogNotRecorded(ILogger log, string reason);
+
+    [LoggerMessage(
+        EventId = 243,
+        Level = LogLevel.Warning,
+        Message = "{Work} has passed from the application {Former}, which is not running, to {Application}, which has "
+            + "the same classes under another name. If it is not that project renamed, give it its own Paxtor:Cluster."
+    )]
+    private static partial void LogRenamed(ILogger log, DeclaredWork work, string former, string application);
+
+    /// <summary>What the record of some work is, and what it is to be.</summary>
+    private sealed record Decision(DeclaredWork Work, KeyValue? Stored, WorkOwner Owner)
+    {
+        public StoreKey Key => WorkOwner.KeyOf(Work);
+
+        public bool IsChange => Stored?.Value.Span.SequenceEqual(Owner.Encode()) != true;
+
+        /// <summary>Why the application must not start, or null.</summary>
+        public string? Refusal { get; init; }
+
+        /// <summary>The application that this one is taken to be a new name of, or null.</summary>
+        public string? FormerName { get; init; }
+    }
 }

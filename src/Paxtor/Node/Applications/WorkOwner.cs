@@ -7,10 +7,13 @@ namespace Paxtor.Node;
 /// <summary>The stored record of who runs a queue, a singleton or an actor class.</summary>
 /// <param name="Applications">The projects that share it, such as a web application and its worker.</param>
 /// <param name="Class">The class that runs it.</param>
-/// <param name="SimpleClass">That class without its namespace.</param>
+/// <param name="SimpleClass">That class, and the type of its jobs, without their namespaces.</param>
 internal sealed record WorkOwner(string[] Applications, string Class, string SimpleClass)
 {
     private const int MaxApplications = 32;
+
+    /// <summary>The applications that were refused while the owner ran, and could otherwise pass as its new name.</summary>
+    public string[] Refused { get; init; } = [];
 
     public static StoreKey KeyOf(DeclaredWork work) =>
         StateKeys.WorkOwners.Append([(byte)work.Kind, .. work.Key.Encoded]);
@@ -22,14 +25,14 @@ internal sealed record WorkOwner(string[] Applications, string Class, string Sim
             : null;
 
     /// <summary>Without a namespace, only the assembly tells the classes of two applications apart.</summary>
-    public static WorkOwner Of(string application, Type type)
+    public static WorkOwner Of(string application, DeclaredWork work)
     {
-        Type[] parts = [type, .. type.GenericTypeArguments];
+        Type[] parts = [work.Class, .. work.Class.GenericTypeArguments];
         string? assembly = Array.Find(parts, static part => part.Namespace is null)?.Assembly.GetName().Name;
         return new WorkOwner(
             [application],
-            assembly is null ? type.ToString() : $"{type} in {assembly}",
-            string.Join(' ', parts.Select(static part => part.Name))
+            assembly is null ? work.Class.ToString() : $"{work.Class} in {assembly}",
+            string.Join(' ', parts.Append(work.Job).OfType<Type>().Select(static part => part.Name))
         );
     }
 
@@ -37,7 +40,10 @@ internal sealed record WorkOwner(string[] Applications, string Class, string Sim
     public static WorkOwner Decode(ReadOnlySpan<byte> data)
     {
         WorkOwnerProto read = WorkOwnerProto.Read(data);
-        return new WorkOwner(read.Applications.Strings(), read.Class, read.SimpleClass);
+        return new WorkOwner(read.Applications.Strings(), read.Class, read.SimpleClass)
+        {
+            Refused = read.Refused.Strings(),
+        };
     }
 
     /// <summary>
@@ -48,14 +54,20 @@ internal sealed record WorkOwner(string[] Applications, string Class, string Sim
     public WorkOwner? Admit(WorkOwner starting)
     {
         if (Applications.Contains(starting.Applications[0]))
-            return starting with { Applications = Applications };
+            return this with { Class = starting.Class, SimpleClass = starting.SimpleClass };
         return Class == starting.Class
-            ? starting with
+            ? this with
             {
-                Applications = [.. Applications.TakeLast(MaxApplications - 1), .. starting.Applications],
+                Applications = Add(Applications, starting.Applications[0]),
             }
             : null;
     }
+
+    /// <summary>Whether an application that is not admitted may be this one, renamed with its namespace.</summary>
+    public bool MayBecome(WorkOwner starting) =>
+        SimpleClass == starting.SimpleClass && !Refused.Contains(starting.Applications[0]);
+
+    public WorkOwner WithRefused(string application) => this with { Refused = Add(Refused, application) };
 
     public byte[] Encode()
     {
@@ -63,6 +75,11 @@ internal sealed record WorkOwner(string[] Applications, string Class, string Sim
         foreach (string application in Applications)
             writer.String(WorkOwnerProto.ApplicationsField, application);
         new WorkOwnerProto { Class = Class, SimpleClass = SimpleClass }.Write(writer);
+        foreach (string application in Refused)
+            writer.String(WorkOwnerProto.RefusedField, application);
         return writer.Written.ToArray();
     }
+
+    private static string[] Add(string[] applications, string application) =>
+        [.. applications.TakeLast(MaxApplications - 1), application];
 }

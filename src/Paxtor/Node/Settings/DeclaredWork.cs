@@ -15,6 +15,9 @@ internal enum WorkKind : byte
 /// <param name="OnLost">Its own choice, or null for that of the node.</param>
 internal sealed record DeclaredWork(WorkKind Kind, LockKey Key, Type Class, OnLost? OnLost = null)
 {
+    /// <summary>The type of a queue's jobs.</summary>
+    public Type? Job { get; init; }
+
     public override string ToString() =>
         Kind switch
         {

@@ -59,14 +59,26 @@ public sealed class SeveralApplicationsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task SameSimpleName_IsARenamedProject_OnlyOnceTheOldOneHasStopped()
+    public async Task SameSimpleName_IsARenamedProject_IfTheOldOneHasStopped()
+    {
+        await (await StartAsync<Shop.Mailer>("Shop", "queue")).StopAsync();
+
+        await StartAsync<Billing.Mailer>("Billing", "queue");
+
+        await log.UntilAsync("has passed from the application Shop");
+        Assert.Contains("application 'Billing'", await RefusalAsync<Shop.Mailer>("Shop", "queue"));
+    }
+
+    [Fact]
+    public async Task SameSimpleName_ThatWasRefusedOnce_DoesNotGetInWhenTheOwnerRestarts()
     {
         IHost shop = await StartAsync<Shop.Mailer>("Shop", "queue");
         await RefusalAsync<Billing.Mailer>("Billing", "queue");
 
         await shop.StopAsync();
-        await StartAsync<Billing.Mailer>("Billing", "queue");
-        Assert.Contains("application 'Billing'", await RefusalAsync<Shop.Mailer>("Shop", "queue"));
+
+        await RefusalAsync<Billing.Mailer>("Billing", "queue");
+        await StartAsync<Shop.Mailer>("Shop", "queue");
     }
 
     [Fact]
