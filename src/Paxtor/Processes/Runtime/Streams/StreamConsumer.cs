@@ -202,12 +202,7 @@ internal abstract class StreamConsumer<TItem> : IAsyncEnumerator<TItem>
     {
         if (!IsWanted)
             return;
-        OnEnd(
-            new OperationCanceledException(
-                "The stream of an actor was ended, because the host is shutting down and has waited "
-                    + $"{WebRequests.Patience.TotalSeconds} s for the web request that reads it."
-            )
-        );
+        OnEnd(WebRequests.Overdue("The stream of an actor"));
         Cancel();
     }
 

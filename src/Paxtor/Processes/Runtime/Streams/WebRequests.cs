@@ -11,7 +11,7 @@ namespace Paxtor.Processes;
 internal sealed class WebRequests : IDisposable
 {
     /// <summary>How long a stream that has an end may take to reach it.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
     /// <summary>The activity that ASP.NET Core creates for each request, if it has a logger or a listener.</summary>
     private const string RequestActivity = "Microsoft.AspNetCore.Hosting.HttpRequestIn";
@@ -21,6 +21,12 @@ internal sealed class WebRequests : IDisposable
     private readonly CancellationTokenSource overdue = new();
 #pragma warning restore CA2213
     private IDisposable? subscription;
+
+    public static OperationCanceledException Overdue(string stream) =>
+        new(
+            $"{stream} was ended, because the host is shutting down and has waited {Patience.TotalSeconds} s for the "
+                + "web request that reads it."
+        );
 
     /// <summary>Makes a server that has no logger create its activities all the same.</summary>
     public void Observe(IServiceProvider services, ILoggerFactory loggers)
@@ -38,20 +44,31 @@ internal sealed class WebRequests : IDisposable
     }
 
     /// <summary>If a web request is calling, registers code for when the shutdown begins to wait for it.</summary>
-    public CancellationTokenRegistration WhenStopping(Action end) => Register(end, stopping.Token);
+    /// <exception cref="OperationCanceledException">It has waited too long, as for a loop that resubscribes.</exception>
+    public CancellationTokenRegistration WhenStopping(Action end)
+    {
+        if (overdue.IsCancellationRequested && FindRequest() is { IsStopped: false })
+            throw Overdue("A subscription");
+        return Register(end, stopping.Token);
+    }
 
     /// <summary>The same for when the shutdown has waited for <see cref="Patience"/>.</summary>
     public CancellationTokenRegistration WhenOverdue(Action end) => Register(end, overdue.Token);
 
     public void Dispose() => subscription?.Dispose();
 
-    private static CancellationTokenRegistration Register(Action end, CancellationToken signal)
+    private static Activity? FindRequest()
     {
         // An actor may continue the trace of a request, but its streams are its own.
         Activity? request = CallOrigin.Current is null ? Activity.Current : null;
         while (request is { OperationName: not RequestActivity })
             request = request.Parent;
-        return request is null ? default : signal.UnsafeRegister(EndIfRunning, (request, end));
+        return request;
+    }
+
+    private static CancellationTokenRegistration Register(Action end, CancellationToken signal)
+    {
+        return FindRequest() is { } calling ? signal.UnsafeRegister(EndIfRunning, (calling, end)) : default;
 
         static void EndIfRunning(object? state)
         {

@@ -79,6 +79,12 @@ public abstract class StreamShutdownFixture(bool hasLogger) : IAsyncLifetime
         app.MapGet("/ticks", static (bool ends, IProcesses processes, CancellationToken aborted) =>
             Results.ServerSentEvents(ReadTicksAsync(processes, ends, aborted))
         );
+        app.MapGet("/resubscribe", async (INames names, CancellationToken aborted) =>
+        {
+            requested.TrySetResult();
+            while (!aborted.IsCancellationRequested)
+                await (await names.GetTopic<Push>("all").SubscribeAsync(aborted)).CountAsync(aborted);
+        });
         app.MapGet("/slow", () =>
         {
             requested.TrySetResult();
@@ -167,6 +173,18 @@ public abstract class StreamShutdownFixture(bool hasLogger) : IAsyncLifetime
         Assert.Equal("late", (await background!.WaitAsync(Wait.Limit)).Value!.Text);
         answered.SetResult();
         await Task.WhenAll(slow, stopped).WaitAsync(Wait.Limit);
+    }
+
+    [Fact]
+    public async Task RequestThatKeepsResubscribing_Fails()
+    {
+        Task<HttpResponseMessage> pending = http.GetAsync("/resubscribe");
+        await requested.Task.WaitAsync(Wait.Limit);
+
+        await app.StopAsync().WaitAsync(Wait.Limit);
+
+        using HttpResponseMessage response = await pending;
+        Assert.Equal(System.Net.HttpStatusCode.InternalServerError, response.StatusCode);
     }
 
     [Theory]
