@@ -139,9 +139,10 @@ public sealed class ClusterSingletonOptions
     internal RetryPolicy RetryPolicy => new(Delays, MaxRetries);
 
     /// <summary>How long a node stays out of the election, after a failure or a handover.</summary>
-    internal Backoff ElectionDelays => Chosen(OfElections);
+    /// <remarks>The longest delay of a run is no such time: the node would miss the due times meanwhile.</remarks>
+    internal Backoff ElectionDelays => Chosen(OfElections, HasSchedule ? null : maxBackOff);
 
-    private Backoff Delays => Chosen(HasSchedule ? OfRuns : OfElections);
+    private Backoff Delays => Chosen(HasSchedule ? OfRuns : OfElections, maxBackOff);
 
     internal void Validate()
     {
@@ -176,11 +177,10 @@ public sealed class ClusterSingletonOptions
     }
 
     /// <summary>Returns the delays that are set, and for the others the defaults as far as they fit.</summary>
-    private Backoff Chosen(Backoff usual)
+    private Backoff Chosen(Backoff usual, TimeSpan? longest)
     {
-        TimeSpan first = backOff
-            ?? (maxBackOff > TimeSpan.Zero && maxBackOff < usual.First ? maxBackOff.Value : usual.First);
-        return new Backoff(first, maxBackOff ?? (first > usual.Longest ? first : usual.Longest));
+        TimeSpan first = backOff ?? (longest > TimeSpan.Zero && longest < usual.First ? longest.Value : usual.First);
+        return new Backoff(first, longest ?? (first > usual.Longest ? first : usual.Longest));
     }
 
     private static void CheckDefined<T>(T value, string name)
