@@ -25,9 +25,10 @@ public static class PaxtorHostApplicationBuilderExtensions
     /// <para>In the Development environment, a node without <c>Paxtor:Quorum</c> or another engine is a one-node
     /// cluster, with its data in <c>.paxtor</c> under the content root. While a tool generates the OpenAPI document,
     /// the node is a one-node cluster in memory, and runs no singletons, jobs or supervisors.</para>
-    /// <para>The node starts before the application's hosted services, without waiting for a quorum, and stops after
-    /// them. A lock request or actor call before host startup starts it early, and the request's timeout begins after
-    /// that start. Singletons, jobs, reminders and other nodes' new actors wait until the host has started.</para>
+    /// <para>The node starts before the application's hosted services, waits at most 2 s for a quorum, and stops
+    /// after them. A lock request or actor call before host startup starts it early, and the request's timeout begins
+    /// after that start. Singletons, jobs, reminders and other nodes' new actors wait until the host has
+    /// started.</para>
     /// <para>For the node's health checks, call <see cref="PaxtorHealthChecksBuilderExtensions.AddPaxtor"/>.</para>
     /// <para>If the application starves the thread pool, the node keeps its session, locks and vote, and still
     /// completes a blocked lock request. Code after an <c>await</c>, actors, singletons, and the node's startup and

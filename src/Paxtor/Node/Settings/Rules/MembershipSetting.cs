@@ -122,7 +122,7 @@ internal sealed class MembershipSetting
         if (IsVoter && isInMemory && !options.EndsWithItsVoter)
             findings.Warnings.Add(
                 "Paxtor:Durability is Memory: this voter keeps no data on disk. When voters restart, a lock may "
-                    + "have two owners, and fencing tokens are reset. For tests only."
+                    + "have two owners, and all states and jobs are lost. For tests only."
             );
         if (isInMemory && hasDirectory)
             findings.Warnings.Add("Paxtor:DataDirectory is ignored, because Paxtor:Durability is Memory.");
