@@ -21,7 +21,7 @@ internal sealed class NodeWorkerLimit(int limit, int spare = 0)
 
     private int Room => limit - queues.Sum(static queue => queue.Busy);
 
-    /// <summary>Returns the limit for a node's queues, or null if their workers cannot reach it. On any thread.</summary>
+    /// <summary>Returns the limit for a node's queues, or null if their workers cannot reach it. Any thread.</summary>
     /// <param name="chosen">See <see cref="PaxtorOptions.MaxQueueWorkers"/>.</param>
     /// <param name="workers">The workers of each queue.</param>
     public static NodeWorkerLimit? For(int? chosen, int[] workers)

@@ -22,7 +22,7 @@ internal sealed class RunningAttempt(QueueStore queue, JobQueueOptions options, 
         && queue.Node.Sessions.DefaultOnLost == OnLost.FailFast;
     private LoopTimer? timeout;
 
-    /// <summary>Whether code of the application runs. It is set before that code checks <see cref="IsCutShort"/>.</summary>
+    /// <summary>Whether the application's code runs. Set before that code checks <see cref="IsCutShort"/>.</summary>
     private volatile bool runsCode;
 
     /// <summary>Set once: by the handler's return, or by the reason to cancel it, whichever comes first.</summary>

@@ -64,8 +64,8 @@ public static class PaxtorHostApplicationBuilderExtensions
     /// The name is reserved for a setting, or is not a valid cluster name.
     /// </exception>
     /// <remarks>
-    /// See <see cref="AddPaxtor{TBuilder}(TBuilder, Action{PaxtorOptions})"/>. The node's own actors, singletons and job
-    /// handlers get its services without a key.
+    /// See <see cref="AddPaxtor{TBuilder}(TBuilder, Action{PaxtorOptions})"/>. The node's own actors, singletons and
+    /// job handlers get its services without a key.
     /// </remarks>
     public static TBuilder AddPaxtor<TBuilder>(
         this TBuilder builder,

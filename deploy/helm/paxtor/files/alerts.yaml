@@ -133,7 +133,7 @@ groups:
         expr: paxtor_process_slow_method_age_seconds > 300
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.paxtor_process_method }} has run on {{ $labels.paxtor_node_name }} for over five minutes."
+          summary: "{{ $labels.paxtor_process_method }} has run on {{ $labels.paxtor_node_name }} for five minutes."
           runbook_url: docs/runbook.md#an-actors-method-does-not-return
 
       - alert: PaxtorRunGivenUp

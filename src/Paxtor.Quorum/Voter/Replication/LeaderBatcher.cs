@@ -295,10 +295,10 @@ internal sealed class LeaderBatcher(
     private void RefuseAsFull(in RequestOrigin origin, long limit)
     {
         const string Remedy = "If idle actors fill it, set NameOptions.IdleTimeout for their classes";
-        string holds = $"the store is full: it holds {machine.StoredBytes} bytes, and";
-        if (memory.SmallestVoter is { } small)
-            holds =
-                $"the store is full for the memory of the voter {small}, which needs more: it holds {machine.StoredBytes} bytes, and";
+        string cause = memory.SmallestVoter is { } small
+            ? $" for the memory of the voter {small}, which needs more"
+            : "";
+        string holds = $"the store is full{cause}: it holds {machine.StoredBytes} bytes, and";
         if (limit > shares.GrowingStates)
         {
             Refuse(origin, $"{holds} keys of this kind may fill it only up to {limit}. {Remedy}");

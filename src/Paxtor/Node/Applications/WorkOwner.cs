@@ -12,13 +12,13 @@ internal sealed record WorkOwner(string[] Applications, string Class, string Sim
 {
     private const int MaxApplications = 32;
 
-    /// <summary>The applications that were refused while the owner ran, and could otherwise pass as its new name.</summary>
+    /// <summary>The applications refused while the owner ran, which could otherwise pass as its new name.</summary>
     public string[] Refused { get; init; } = [];
 
     public static StoreKey KeyOf(DeclaredWork work) =>
         StateKeys.WorkOwners.Append([(byte)work.Kind, .. work.Key.Encoded]);
 
-    /// <summary>Returns the <see cref="DeclaredWork.Key"/> in the key of a record, or null if it is no such key.</summary>
+    /// <summary>Returns the <see cref="DeclaredWork.Key"/> in a record's key, or null if it is no such key.</summary>
     public static LockKey? ReadKey(StoreKey key) =>
         key.Span.StartsWith(StateKeys.WorkOwners.Span) && key.Length > StateKeys.WorkOwners.Length
             ? LockKey.Read(key.Span[(StateKeys.WorkOwners.Length + 1)..])

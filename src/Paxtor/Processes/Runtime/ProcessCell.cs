@@ -86,7 +86,7 @@ internal sealed class ProcessCell : ProcessContext, IThreadPoolWorkItem, IMailbo
     /// <summary>The message whose handler is pending, the start, or a sentinel for the end. Thread-safe.</summary>
     public ProcessMessage? Current => Volatile.Read(ref current);
 
-    /// <summary>The message whose handler runs or is pending, and its number, as messages are reused. For reports.</summary>
+    /// <summary>For reports: the message whose handler has not ended, and its number, as messages are reused.</summary>
     public (ProcessMessage? Message, int Number) Running => (Volatile.Read(ref running), Volatile.Read(ref begun));
 
     public CallOrigin Origin =>

@@ -6,6 +6,7 @@ using Microsoft.Extensions.Hosting;
 using Paxtor.Cli.Metrics;
 using Paxtor.Cli.Tests.Processes;
 using Paxtor.JobQueues;
+using Paxtor.Sessions;
 
 namespace Paxtor.Cli.Tests.Metrics;
 
@@ -58,7 +59,13 @@ public sealed partial class AlertTests
         using MetricCollector late = new("Paxtor");
         await (await quorum.AcquireAsync("write")).DisposeAsync();
         await Wait.ForAsync(
-            () => Task.FromResult(string.Join(", ", Missing(MetricSample.Parse(late.Scrape())))),
+            () =>
+            {
+                // The age of a slow method needs one, too. The node withdraws this one at its next look.
+                SlowMethod slow = new(1, "Job.RunAsync", TimeProvider.System.GetUtcNow());
+                host.Services.GetRequiredService<PaxtorNode>().ProcessRuntime.SlowHandlers = [new("job", slow)];
+                return Task.FromResult(string.Join(", ", Missing(MetricSample.Parse(late.Scrape()))));
+            },
             static missing => missing.Length == 0
         );
         await host.StopAsync();
@@ -155,7 +162,7 @@ public sealed partial class AlertTests
     [GeneratedRegex(@"\bpaxtor_\w+\b(?!=)")]
     private static partial Regex Name();
 
-    [GeneratedRegex(@"\bpaxtor_\w+_(?:name|key)\b")]
+    [GeneratedRegex(@"\bpaxtor_\w+_(?:name|key|method)\b")]
     private static partial Regex Label();
 
     private sealed class Handler : IJobHandler<int>

@@ -515,3 +515,20 @@ tests:
         eval_time: 5m
         exp_samples:
           - { value: 1, labels: '{alertname="PaxtorPermanentActorFails", paxtor_cluster_name="c"}' }
+
+  - name: A method of an actor fires after five minutes, until it returns
+    interval: 1m
+    input_series:
+      - series: paxtor_process_slow_method_age_seconds{paxtor_node_name="n1", paxtor_process_method="cart.PayAsync"}
+        values: 30+60x6 stale
+    promql_expr_test:
+      - expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 4m
+        exp_samples: []
+      - expr: sum without (alertstate, severity, paxtor_node_name) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - { value: 1, labels: '{alertname="PaxtorSlowMethod", paxtor_process_method="cart.PayAsync"}' }
+      - expr: sum without (alertstate, severity) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples: []

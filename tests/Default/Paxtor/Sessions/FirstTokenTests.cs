@@ -30,7 +30,7 @@ public sealed class FirstTokenTests
         }
     }
 
-    /// <summary>Such a session adds 0 to its revisions, so its next token would be below those of later sessions.</summary>
+    /// <summary>Such a session adds 0 to its revisions, so its next token would be below later sessions'.</summary>
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

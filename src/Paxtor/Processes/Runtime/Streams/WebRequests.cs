@@ -44,7 +44,7 @@ internal sealed class WebRequests : IDisposable
     }
 
     /// <summary>If a web request is calling, registers code for when the shutdown begins to wait for it.</summary>
-    /// <exception cref="OperationCanceledException">It has waited too long, as for a loop that resubscribes.</exception>
+    /// <exception cref="OperationCanceledException">It waited too long, as for a loop that resubscribes.</exception>
     public CancellationTokenRegistration WhenStopping(Action end)
     {
         if (overdue.IsCancellationRequested && FindRequest() is { IsStopped: false })
