@@ -1,4 +1,5 @@
 using Paxtor.Pool.Hosts;
+using Paxtor.Transport;
 
 namespace Paxtor;
 

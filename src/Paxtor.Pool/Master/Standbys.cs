@@ -1,8 +1,8 @@
 using Paxtor.Foundation.Time;
-using Paxtor.Pool.Hosts;
 using Paxtor.Pool.Launching;
 using Paxtor.Pool.Members;
 using Paxtor.Pool.Workers;
+using Paxtor.Transport;
 
 namespace Paxtor.Pool.Master;
 

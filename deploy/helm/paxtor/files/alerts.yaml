@@ -134,7 +134,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.paxtor_process_method }} has run on {{ $labels.paxtor_node_name }} for five minutes."
-          runbook_url: docs/runbook.md#an-actors-method-does-not-return
+          runbook_url: docs/runbook.md#a-method-does-not-return
 
       - alert: PaxtorRunGivenUp
         expr: |

@@ -4,6 +4,7 @@ using Paxtor.Cli.Pools;
 using Paxtor.Cli.Printing;
 using Paxtor.Cli.Running;
 using Paxtor.Pool.Hosts;
+using Paxtor.Transport;
 
 namespace Paxtor.Cli.Commands;
 

@@ -6,7 +6,6 @@ using Microsoft.Extensions.Hosting;
 using Paxtor.Cli.Metrics;
 using Paxtor.Cli.Tests.Processes;
 using Paxtor.JobQueues;
-using Paxtor.Sessions;
 
 namespace Paxtor.Cli.Tests.Metrics;
 
@@ -62,7 +61,7 @@ public sealed partial class AlertTests
             () =>
             {
                 // The age of a slow method needs one, too. The node withdraws this one at its next look.
-                SlowMethod slow = new(1, "Job.RunAsync", TimeProvider.System.GetUtcNow());
+                Sessions.SlowMethod slow = new(1, "Job.RunAsync", TimeProvider.System.GetUtcNow());
                 host.Services.GetRequiredService<PaxtorNode>().ProcessRuntime.SlowHandlers = [new("job", slow)];
                 return Task.FromResult(string.Join(", ", Missing(MetricSample.Parse(late.Scrape()))));
             },

@@ -37,6 +37,8 @@ public sealed class EtcdTests : IDisposable
     {
         Fixture fixture = await RestoreAsync(release, "rewound.db");
         long given = long.Parse(File.ReadAllText(fixture["rewound-token"]), CultureInfo.InvariantCulture);
+        // While a session exists, no node takes a base from the clock.
+        Member.Control("put", "paxtor/paxtor/sessions/1", "");
         await using Cluster cluster = Cluster.OnEtcd(Member.ClientUrl);
         PaxtorNode node = await cluster.JoinAsync("fresh");
 
@@ -47,6 +49,19 @@ public sealed class EtcdTests : IDisposable
         string[] raise = ["tokens", "raise", "--above", "5000000"];
         await Cluster.RunAsync([.. raise, "--engine", "etcd", "--endpoints", Member.ClientUrl], folder);
         Assert.InRange(await next.WaitAsync(Wait.Limit), given + 1, long.MaxValue);
+    }
+
+    [Theory]
+    [MemberData(nameof(Fixture.ReleasesOnEtcd), MemberType = typeof(Fixture))]
+    public async Task TokenFloor_IsBelowTheBaseFromTheClock(string release)
+    {
+        Fixture fixture = await RestoreAsync(release, "rewound.db");
+        long given = long.Parse(File.ReadAllText(fixture["rewound-token"]), CultureInfo.InvariantCulture);
+        await using Cluster cluster = Cluster.OnEtcd(Member.ClientUrl);
+
+        long next = await Application.NextTokenAsync(await cluster.JoinAsync("fresh")).WaitAsync(Wait.Limit);
+
+        Assert.InRange(next, given + 1, long.MaxValue);
     }
 
     private async Task<Fixture> RestoreAsync(string release, string snapshot)

@@ -14,6 +14,9 @@ namespace Paxtor.Formats.Tests;
 /// <summary>Shows all fields of a record of the store, as the present code reads them.</summary>
 internal static class RecordText
 {
+    /// <summary>Field 12 with the value 1, and the tag of field 13.</summary>
+    private static ReadOnlySpan<byte> LabelStart => [0x60, 0x01, 0x6A];
+
     /// <returns>The fields, and the bytes that the present code would write for them.</returns>
     public static (string Text, byte[] Written) Read(KeyValue stored)
     {
@@ -28,7 +31,7 @@ internal static class RecordText
         if (key == SessionRecord.KeyOf(stored.Lease))
             return Session(SessionRecord.Decode(value));
         if (LockQueueKeys.LockOf(key) is { } locked)
-            return Lock(locked, LockQueueRecord.Decode(stored));
+            return Lock(locked, LockQueueRecord.Decode(stored), value);
         if (StateKeys.ReadName(key, StateKeys.Names) is { } name)
             return State($"state {name}", stored);
         if (StateKeys.ReadName(key, StateKeys.Singletons) is { } singleton)
@@ -105,14 +108,18 @@ internal static class RecordText
             (r.Protocol > 2 ? r : r with { Protocol = 0 }).Encode()
         );
 
-    private static (string, byte[]) Lock(LockKey key, LockQueueRecord r) =>
+    private static (string, byte[]) Lock(LockKey key, LockQueueRecord r, byte[] stored) =>
         (
             $"lock {key} {r.Pid} {r.AskedAtMs}..{r.AcquiredAtMs}"
                 + (r.Mode == LockMode.Exclusive ? "" : $" {r.Mode} upgrade={(int)r.Upgrade}")
                 + (r.Call is null ? "" : $" callers={string.Join(',', r.CallerPids ?? [])} call={r.Call}")
                 + (r.IsStandby ? " singleton" : ""),
-            r.Encode(new ProtoWriter(128))
+            [.. r.Encode(new ProtoWriter(128)), .. r.IsStandby ? SingletonLabel(stored) : []]
         );
+
+    /// <summary>Field 13, the last of a singleton's request. Releases only quote it, and need none.</summary>
+    private static byte[] SingletonLabel(byte[] stored) =>
+        stored.AsSpan().LastIndexOf(LabelStart) is > 0 and var at ? stored[(at + 2)..] : [];
 
     private static (string, byte[]) Spec(LockKey key, SpecRecord r) =>
         (

@@ -38,9 +38,9 @@ public sealed class LostAttemptTests : QueueCluster
 
         // The lease is revoked only once no owner can terminate the process.
         await Wait.UntilAsync(async () => fatal.Task.IsCompleted || await Client.Locks.WhereIsAsync(held.Key) is null);
-        Assert.Equal(terminates, fatal.Task.IsCompleted);
+        Assert.Equal(terminates, node.Started.Failure.Error is not null);
         if (terminates)
-            Assert.Contains($"The job a of the queue {Name} was lost", (await fatal.Task).ToString());
+            Assert.Contains($"The job a of the queue {Name} was lost", $"{await fatal.Task.WaitAsync(Wait.Limit)}");
         GC.KeepAlive(held);
     }
 

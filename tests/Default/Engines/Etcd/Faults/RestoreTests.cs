@@ -31,6 +31,7 @@ public sealed partial class RestoreTests : IAsyncLifetime
     {
         PaxtorNode owner = await StartAsync("owner", etcd.Options());
         await using LockHandle held = await HoldAfterSnapshotAsync(owner);
+        long seen = owner.Status.Revision;
         etcd.RestoreSnapshot(token);
         etcd.StartAll();
 
@@ -43,7 +44,7 @@ public sealed partial class RestoreTests : IAsyncLifetime
         Task<LockHandle> next = fresh.Locks.AcquireAsync("k");
         await Wait.UntilAsync(() => fresh.Status.Problem?.Contains("another node has seen") == true);
         await WriteAsync(fresh, 150);
-        await Wait.UntilAsync(() => owner.Status.Revision > held.Token);
+        await Wait.UntilAsync(() => owner.Status.Revision > seen);
         Assert.False(next.IsCompleted || owner.Status.HasQuorum || fresh.Status.SessionValid);
         Assert.All(await fresh.GetVotersAsync(), static voter => Assert.False(voter.HasQuorum));
 

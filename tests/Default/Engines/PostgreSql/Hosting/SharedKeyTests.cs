@@ -15,29 +15,27 @@ public sealed class SharedKeyTests(PostgreSqlServer server) : IAsyncDisposable
     private readonly Stack<IHost> hosts = [];
 
     [Fact]
-    public async Task AnotherApplication_IsNamed()
+    public async Task AnotherApplication_IsRefused()
     {
         await StartAsync<ShopCleanup>("Shop");
-        TestLog blog = await StartAsync<BlogCleanup>("Blog");
-        await blog.UntilAsync(Remedy);
-        Assert.Matches("^Warning.*cleanup.*Blog.*BlogCleanup.*Shop.*ShopCleanup", blog.Lines.Single(IsWarning));
+        Exception refusal = await Assert.ThrowsAsync<PaxtorConfigurationException>(() =>
+            StartAsync<BlogCleanup>("Blog")
+        );
+        Assert.Matches($"cleanup.*'Shop'.*ShopCleanup.*'Blog'.*BlogCleanup.*{Remedy}", refusal.Message);
     }
 
-    /// <summary>Rivals are reported in the order of the queue, so the last one shows that all were checked.</summary>
     [Fact]
     public async Task Replicas_ARenamedClass_ASharedClass_AndPlainLocks_AreNoRivals()
     {
+        PaxtorNode first = await StartAsync<FormerCleanup>("Shop");
         await StartAsync<ShopCleanup>("Shop");
-        await StartAsync<FormerCleanup>("Shop");
         await StartAsync<ShopCleanup>("Shop.Worker");
         await using EngineNodes nodes = new();
         PaxtorNode plain = await nodes.StartAsync("plain", server.ConnectionString, o => o.Cluster = cluster);
         _ = plain.Locks.AcquireAsync("cleanup");
         await UntilQueuedAsync(plain);
-        await StartAsync<BlogCleanup>("Blog");
-        TestLog shop = await StartAsync<ShopCleanup>("Shop");
-        await shop.UntilAsync(nameof(BlogCleanup));
-        Assert.Single(shop.Lines, IsWarning);
+        await StartAsync<ShopCleanup>("Shop");
+        Assert.Equal(5, (await first.Locks.GetQueueAsync("cleanup")).Count);
     }
 
     public async ValueTask DisposeAsync()
@@ -46,14 +44,12 @@ public sealed class SharedKeyTests(PostgreSqlServer server) : IAsyncDisposable
             await ((IAsyncDisposable)host).DisposeAsync();
     }
 
-    private static bool IsWarning(string line) => line.Contains(Remedy);
-
     private static Task UntilQueuedAsync(PaxtorNode node) =>
         Wait.UntilAsync(async () =>
             node.Status.HasQuorum && (await node.Locks.GetQueueAsync("cleanup")).Any(e => e.Pid.Node == node.Name)
         );
 
-    private async Task<TestLog> StartAsync<T>(string application)
+    private async Task<PaxtorNode> StartAsync<T>(string application)
         where T : BackgroundService
     {
         HostApplicationBuilder builder = App.Builder(
@@ -67,8 +63,9 @@ public sealed class SharedKeyTests(PostgreSqlServer server) : IAsyncDisposable
         IHost host = builder.Build();
         hosts.Push(host);
         await host.StartAsync();
-        await UntilQueuedAsync(host.Services.GetRequiredService<PaxtorNode>());
-        return host.Services.GetRequiredService<TestLog>();
+        PaxtorNode node = host.Services.GetRequiredService<PaxtorNode>();
+        await UntilQueuedAsync(node);
+        return node;
     }
 
     private class ShopCleanup : BackgroundService

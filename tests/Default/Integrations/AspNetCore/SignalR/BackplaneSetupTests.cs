@@ -151,7 +151,7 @@ public sealed class BackplaneSetupTests : BackplaneCluster
                 () => HealthOfAsync(host),
                 health => health.Status == HealthStatus.Degraded && health.Description!.Contains($"127.0.0.1:{port}")
             );
-            Assert.Contains("the same Paxtor:SecretFile", degraded.Description, StringComparison.Ordinal);
+            Assert.Contains("Paxtor:Listen and Paxtor:SecretFile", degraded.Description, StringComparison.Ordinal);
         }
     }
 

@@ -34,7 +34,8 @@ public sealed class Ticker(IHostApplicationLifetime lifetime) : ITicker
     )
     {
         yield return "first";
-        await Task.Delay(Timeout.Infinite, ends ? lifetime.ApplicationStopping : cancellationToken)
+        await new TaskCompletionSource()
+            .Task.WaitAsync(ends ? lifetime.ApplicationStopping : cancellationToken)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         yield return "last";
     }
