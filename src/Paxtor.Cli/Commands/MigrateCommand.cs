@@ -110,7 +110,8 @@ internal static class MigrateCommand
 
         Output.Line($"Exported {Describe(call)} to {path}.");
         PrintContents(backup.State);
-        if (!backup.State.Records.Any(static r => r.Lease == 0))
+        // This command's own session may have stored the base.
+        if (!backup.State.Records.Any(static r => r.Lease == 0 && !WellKnownKeys.TokenBase.Span.SequenceEqual(r.Key)))
             Output.Warn("this cluster has no data. If you expected some, correct --cluster or etcd's prefix.");
         return ExitCodes.Ok;
     }

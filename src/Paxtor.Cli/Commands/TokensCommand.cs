@@ -41,9 +41,9 @@ internal static class TokensCommand
         change; 77 the operator role is required; 78 invalid configuration.
 
         Examples:
-          paxtor tokens raise --above 73215 \
+          paxtor tokens raise --above 221722406284324 \
             --quorum n1@n1.example:4700,n2@n2.example:4700,n3@n3.example:4700
-          paxtor tokens raise --above 1099511627999 --engine etcd --endpoints https://10.0.0.1:2379
+          paxtor tokens raise --above 221722406284324 --engine etcd --endpoints https://10.0.0.1:2379
         """;
 
     public static Command Create() => new("tokens", Description) { CreateShow(), CreateRaise() };

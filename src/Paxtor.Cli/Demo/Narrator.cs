@@ -56,8 +56,10 @@ internal sealed class Narrator(TextWriter output, bool color, bool verbose)
                 $"{DemoChecks.Millis((tenure.BegunAt - end) / 1000.0)} after {before.Worker} released it",
             _ => $"while {before.Worker} still held it",
         };
+        // Only the last digits differ, and the whole token would make the line too long.
+        string token = (tenure.Token % 100_000).ToString("D5", CultureInfo.InvariantCulture);
         output.WriteLine(
-            $"{Clock(tenure.BegunAt)}  {Paint("36", tenure.Worker)} owns the lock, token {tenure.Token.ToString(CultureInfo.InvariantCulture), 5}, reads {tenure.CountRead.ToString(CultureInfo.InvariantCulture), 3}   {Paint("90", from)}"
+            $"{Clock(tenure.BegunAt)}  {Paint("36", tenure.Worker)} owns the lock, token …{token}, reads {tenure.CountRead.ToString(CultureInfo.InvariantCulture), 3}   {Paint("90", from)}"
         );
     }
 

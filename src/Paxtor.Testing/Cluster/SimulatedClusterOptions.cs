@@ -47,6 +47,9 @@ public sealed record SimulatedClusterOptions
     /// <summary>Whether the nodes run actors. Tests of the layers below run faster without them.</summary>
     internal bool HasActors { get; init; } = true;
 
+    /// <summary>See <see cref="PaxtorOptions.OnLost"/>.</summary>
+    internal OnLost OnLost { get; init; } = OnLost.FailFast;
+
     /// <summary>
     /// How other nodes learn that a node's process has crashed. The default is
     /// <see cref="CrashNoticeDelivery.AtOnce"/>.

@@ -348,6 +348,7 @@ public sealed class SimulatedNode
             Margin = cluster.Options.SessionMargin,
             CrashDelay = CrashDelay,
             Grace = SessionGrace,
+            OnLost = cluster.Options.OnLost,
         };
         services = new NodeServices(
             new NodeServicesOptions

@@ -90,8 +90,8 @@ public sealed class SecretCommandTests : IDisposable
         await GivesAsync(0, "", ["sessions", .. cluster, viewer]);
         await GivesAsync(77, "only an operator", ["sessions", "end", "n1", "-y", .. cluster, member]);
         await GivesAsync(77, "only an operator", ["sessions", "resume", "-y", .. cluster, viewer]);
-        await GivesAsync(77, "only an operator", ["tokens", "raise", "--above", "7777777", .. cluster, member]);
-        await GivesAsync(77, "which is read-only", ["tokens", "raise", "--above", "7777777", .. cluster, viewer]);
+        await GivesAsync(77, "only an operator", ["tokens", "raise", "--above", $"{1L << 50}", .. cluster, member]);
+        await GivesAsync(77, "which is read-only", ["tokens", "raise", "--above", $"{1L << 50}", .. cluster, viewer]);
         await GivesAsync(77, "which is read-only", ["lock", "orders/1", .. cluster, viewer, "--", "true"]);
         await GivesAsync(77, "orders/", ["lock", "carts/1", .. cluster, member, "--", "true"]);
         await GivesAsync(0, "", ["lock", "orders/1", .. cluster, member, "--", "true"]);

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Npgsql;
 using Paxtor.Cli.Tests.Processes;
+using Paxtor.Coordination;
 using Paxtor.Etcd;
 using Paxtor.PostgreSql;
 
@@ -115,12 +116,14 @@ public sealed class SessionsCommandTests
     [Fact]
     public async Task Resume_OnEtcd_RaisesTheTokens_AndEndFindsALeaseWithoutItsRecord()
     {
-        const long Floor = 1L << 45;
+        const long Floor = 1L << 50;
         await using AnyEngine engine = await AnyEngine.StartAsync(EngineKind.Etcd);
         await using PaxtorNode former = await StartOwnerAsync(engine, "former", "k");
         await former.KillAsync();
         await using PaxtorNode node = await PaxtorNode.StartAsync(engine.ClientOptions("node"));
-        await node.OnStoreAsync(static store => store.CommitAsync(new TokenKeys(0, null, null).SetFloor(Floor)));
+        await node.OnStoreAsync(static store =>
+            store.CommitAsync(Transaction.Of(new TokenKeys(0, null, null).SetFloor(Floor).Then))
+        );
         await Wait.UntilAsync(() => node.Status.Problem?.Contains("was restored", StringComparison.Ordinal) == true);
 
         JsonNode orphan = Assert.Single(await ListAsync(engine), static s => s["node"] is null);

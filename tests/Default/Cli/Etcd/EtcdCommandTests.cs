@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Paxtor.Cli.Tests.Processes;
+using Paxtor.Coordination;
 using Paxtor.Etcd;
 
 namespace Paxtor.Cli.Tests.Etcd;
@@ -154,12 +155,12 @@ public sealed class EtcdCommandTests(EtcdServer etcd) : IClassFixture<EtcdServer
     [Trait("Run", "Full")]
     public async Task Raise_AfterARestore_WarnsOnlyIfItIsNotEnough()
     {
-        const long Floor = 1L << 45;
+        const long Floor = 1L << 50;
         PaxtorOptions options = new PaxtorOptions { Name = "survivor@127.0.0.1" }.Patient();
         EtcdOptions restored = new() { Endpoints = { etcd.Url }, Prefix = "restored/" };
         await using (PaxtorNode survivor = await PaxtorNode.StartAsync(options.UseEtcd(restored)))
             await survivor.OnStoreAsync(static store =>
-                store.CommitAsync(new TokenKeys(0, null, null).SetFloor(Floor))
+                store.CommitAsync(Transaction.Of(new TokenKeys(0, null, null).SetFloor(Floor).Then))
             );
         string[] engine = [.. Engine, "--etcd-prefix", restored.Prefix];
 

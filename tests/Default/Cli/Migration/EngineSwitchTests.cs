@@ -111,7 +111,9 @@ public sealed class EngineSwitchTests : IDisposable
             Assert.InRange(
                 held.Token,
                 token + 1,
-                token < 1L << 47 ? 1L << 53 : token + (4 * WellKnownKeys.TokenBaseStep)
+                tenure == 1 || (tenure == 2 && engine.Arguments.Contains("postgres"))
+                    ? 1L << 53
+                    : token + (4 * WellKnownKeys.TokenBaseStep)
             );
             token = held.Token;
         }

@@ -26,6 +26,7 @@ public sealed class MigrateCommandTests : IDisposable
         await from.PutAsync(StateKeys.StoreOf("cart.v1"), "database"u8.ToArray());
         await from.PutAsync(StoreKey.FromText("paxtor/of-a-later-version"), [1, 2, 3]);
         await to.PutAsync(StateKeys.OfName("stale"), State(1));
+        await from.Node.Admin.RaiseTokensAsync(1L << 50);
         string file = folder["shop"];
         Assert.Contains(
             "Actors with a state or reminders: 302;",
@@ -38,7 +39,7 @@ public sealed class MigrateCommandTests : IDisposable
             to.ExpectAsync(74, $"head -c -9 {file} >{file}.cut; paxtor migrate import {file}.cut", "is damaged")
         );
         await to.ExpectAsync(65, $"paxtor migrate import {file}", "such as the state of \"stale\"", "--replace");
-        Assert.Equal(0, (await to.Node.Admin.GetTokensAsync()).Base);
+        Assert.InRange((await to.Node.Admin.GetTokensAsync()).Base, 0, 1L << 49);
 
         await to.ExpectAsync(0, $"paxtor migrate import {file} --replace");
         Assert.Equal(await RecordsAsync(from), await RecordsAsync(to));

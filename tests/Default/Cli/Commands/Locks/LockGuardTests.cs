@@ -174,7 +174,7 @@ public sealed class LockGuardTests(LocalQuorum quorum) : IClassFixture<LocalQuor
         await using LockedJob job = new(Quorum, Hidden, ["--session-ttl", "20", "--session-margin", "10"]);
         await job.ReadyAsync();
         await AssertNextIsAloneAsync(job, async () =>
-            Assert.Equal(0, (await RunAsync("tokens", "raise", "--above", "1000000000")).Code)
+            Assert.Equal(0, (await RunAsync("tokens", "raise", "--above", $"{1L << 50}")).Code)
         );
         Assert.Equal(79, await job.Wrapper.ExitAsync());
     }

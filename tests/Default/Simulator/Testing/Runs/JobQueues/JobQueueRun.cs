@@ -33,6 +33,8 @@ internal sealed class JobQueueRun
             Voters = 3,
             Clients = plan.Cluster.Clients + 1,
             HasActors = true,
+            // Some attempts are meant to outlive their session.
+            OnLost = OnLost.Fence,
         };
         plan = plan with { Cluster = cluster, SafetyPhase = plan.SafetyPhase * 0.75, TimePerKey = TimeSpan.Zero };
         run = new RunState(plan);
