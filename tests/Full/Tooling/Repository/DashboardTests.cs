@@ -28,6 +28,7 @@ public sealed partial class DashboardTests
         "paxtor_queue_state",
         "paxtor_queue_outcome",
         "paxtor_exit_kind",
+        "paxtor_process_method",
         "paxtor_outbox_state",
         "paxtor_signalr_reason",
         "paxtor_build_version",
