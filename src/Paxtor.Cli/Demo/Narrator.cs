@@ -58,8 +58,10 @@ internal sealed class Narrator(TextWriter output, bool color, bool verbose)
         };
         // Only the last digits differ, and the whole token would make the line too long.
         string token = (tenure.Token % 100_000).ToString("D5", CultureInfo.InvariantCulture);
+        string count = tenure.CountRead.ToString(CultureInfo.InvariantCulture);
         output.WriteLine(
-            $"{Clock(tenure.BegunAt)}  {Paint("36", tenure.Worker)} owns the lock, token …{token}, reads {tenure.CountRead.ToString(CultureInfo.InvariantCulture), 3}   {Paint("90", from)}"
+            $"{Clock(tenure.BegunAt)}  {Paint("36", tenure.Worker)} owns the lock, token …{token}, reads {count, 3}   "
+                + Paint("90", from)
         );
     }
 
