@@ -32,6 +32,8 @@ internal sealed class PostgresEngine : StoreEngine
 
     internal override void Check(string cluster) => usual.Check(cluster);
 
+    internal override bool HasClockRevisions => usual.HasClockRevisions;
+
     internal override bool ReusesKeys => usual.ReusesKeys;
 
     internal override long DefaultBacklogBytes => usual.DefaultBacklogBytes;

@@ -46,6 +46,7 @@ public abstract class QuorumConformance : StoreConformance
         {
             List<bool> told = [];
             List<bool> toldOnce = [];
+            bool hadQuorum = Store.HasQuorum;
             using IDisposable registration = Store.ObserveQuorum(told.Add);
             IDisposable ends = Store.ObserveQuorum(toldOnce.Add);
             Assert.Empty(told);
@@ -54,7 +55,7 @@ public abstract class QuorumConformance : StoreConformance
             int toldUntilThen = toldOnce.Count;
             await Harness.SetQuorumAsync(true);
             // Each may come more than once, if the machine stops for so long that the quorum seems lost.
-            Assert.Equal(Enumerable.Range(0, told.Count).Select(static i => i % 2 == 1), told);
+            Assert.Equal(Enumerable.Range(0, told.Count).Select(i => i % 2 == 0 ? !hadQuorum : hadQuorum), told);
             Assert.True(told.Count >= 2 && told[^1]);
             Assert.Equal(told.Take(toldUntilThen), toldOnce);
             Assert.False(toldOnce[^1]);

@@ -112,11 +112,11 @@ public sealed class EtcdCommandTests(EtcdServer etcd) : IClassFixture<EtcdServer
         await using LocalQuorum quorum = await LocalQuorum.StartAsync();
         string[] nodes = ["--quorum", quorum.Address];
         string[] prefixed = [.. Engine, "--etcd-prefix", "moving/"];
-        // etcd must be ahead of the new nodes, however few revisions other tests have left in it.
-        await RaiseAsync(prefixed, above: 1_000_000, raised: true);
+        // etcd must be ahead of the clock, from which the new nodes take their first token.
+        await RaiseAsync(prefixed, above: 1L << 52, raised: true);
         long onEtcd = await TakeAsync(prefixed);
 
-        // Until they are raised, tokens of the new store begin anew; a raise that asks for less changes nothing.
+        // Until they are raised, tokens of the new store are lower; a raise that asks for less changes nothing.
         await RaiseAsync(nodes, above: await HighestAsync(prefixed), raised: true);
         await RaiseAsync(nodes, above: onEtcd, raised: false);
         long onNodes = await TakeAsync(nodes);

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Paxtor.Cli.Tests.Commands;
 using Paxtor.PostgreSql;
 using Paxtor.Tests.PostgreSql;
@@ -25,6 +26,14 @@ public sealed class PostgresCommandTests(PostgreSqlServer server) : IClassFixtur
             await ExpectAsync(0, "paxtor status --engine postgresql --timeout 60")
         );
         Assert.Equal(1L, await server.ExecuteAsync($"SELECT count(*) FROM {schema}.paxtor_head"));
+    }
+
+    [Fact]
+    [Trait("Run", "Full")]
+    public async Task Command_OnAnIdleCluster_LeavesItsTokensAlone()
+    {
+        string tokens = await ExpectAsync(0, "paxtor lock k -- $0 tokens show --json");
+        Assert.Equal(0, JsonDocument.Parse(tokens).RootElement.GetProperty("base").GetInt64());
     }
 
     [Fact]
