@@ -3,8 +3,8 @@ using Paxtor.Coordination;
 namespace Paxtor.Testing.Tests.Runs.Checks;
 
 /// <summary>
-/// A node counts its session as valid only until its time to live, less the margin, has passed since the sending of the
-/// last renewal that was answered, by its own clock.
+/// A node counts its session as valid only until its lease's time to live, less the margin and the grace, has passed
+/// since the sending of the last renewal that was answered, by its own clock.
 /// </summary>
 internal sealed class SessionLives(TimeSpan margin)
 {
@@ -16,7 +16,7 @@ internal sealed class SessionLives(TimeSpan margin)
             ends.Add(node.Name, leases = []);
         leases[lease] = Math.Max(
             leases.GetValueOrDefault(lease, long.MinValue),
-            sentByClock + timeToLive.Ticks - margin.Ticks
+            sentByClock + timeToLive.Ticks - margin.Ticks - node.SessionGrace.Ticks
         );
     }
 
