@@ -22,11 +22,12 @@ if (role == "unlisted")
 }
 else if (role == "host")
 {
-    builder.Services.AddProcess<Shop>().AddProcess<Cell<long>>().AddProcess<Sleeper>().AddProcess<Fans>();
+    builder.Services.AddProcess<Shop>(Patient).AddProcess<Cell<long>>(Patient).AddProcess<Fans>(Patient);
+    builder.Services.AddProcess<Sleeper>();
     builder.Services.AddPaxtorTopic<Fan>("fans");
     builder.Services.AddSingleton<IIncomingCallFilter, PeekFilter>();
-    _ = isFirst ? builder.Services.AddProcess<OldProfile>() : builder.Services.AddProcess<NewProfile>();
-    _ = isFirst ? builder.Services.AddProcess<NotedLines>() : builder.Services.AddProcess<Lines>();
+    _ = isFirst ? builder.Services.AddProcess<OldProfile>(Patient) : builder.Services.AddProcess<NewProfile>(Patient);
+    _ = isFirst ? builder.Services.AddProcess<NotedLines>(Patient) : builder.Services.AddProcess<Lines>(Patient);
     builder.Services.AddClusterSingleton<Starts>("starts");
     builder.Services.AddClusterSingleton<Nightly>("nightly", Schedule.Cron("0 2 * * *", "W. Europe Standard Time"));
     builder.Services.AddJobQueue<Line, Packer>("packing");
@@ -75,3 +76,6 @@ else
 }
 
 await app.StopAsync();
+
+// On a busy machine, compiling the first start of a class can take longer than the default allows.
+static void Patient(NameOptions options) => options.StartTimeout = TimeSpan.FromSeconds(30);
