@@ -13,6 +13,9 @@ public sealed class SessionsCommandTests
 {
     private static readonly LockOptions Fenced = new() { OnLost = OnLost.Fence };
 
+    /// <summary>The node releases a lock whose handle is garbage-collected.</summary>
+    private readonly List<LockHandle> held = [];
+
     [Theory]
     [InlineData(EngineKind.Quorum, Traits = ["Run", "Full"])]
     [InlineData(EngineKind.Etcd, Traits = ["Run", "Full"])]
@@ -134,7 +137,7 @@ public sealed class SessionsCommandTests
         Assert.True(held is { Token: > Floor, IsHeld: true });
     }
 
-    private static async Task<PaxtorNode> StartOwnerAsync(
+    private async Task<PaxtorNode> StartOwnerAsync(
         AnyEngine engine,
         string name,
         string key,
@@ -148,7 +151,9 @@ public sealed class SessionsCommandTests
         options.SessionTimeToLive = TimeSpan.FromMinutes(30);
         options.SessionRenewal = TimeSpan.FromSeconds(0.5);
         PaxtorNode node = await PaxtorNode.StartAsync(options);
-        Assert.True((await node.Locks.LockAsync(key, Fenced).WaitAsync(Wait.Limit)).IsAcquired);
+        LockResult result = await node.Locks.LockAsync(key, Fenced).WaitAsync(Wait.Limit);
+        Assert.True(result.IsAcquired);
+        held.Add(result.Handle!);
         return node;
     }
 

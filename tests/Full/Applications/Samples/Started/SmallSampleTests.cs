@@ -3,7 +3,9 @@ namespace Samples.Tests.Started;
 /// <summary>The samples that run to their end by themselves.</summary>
 public sealed class SmallSampleTests
 {
+    /// <summary>These samples keep the default timeouts, and have no settings to raise them.</summary>
     [Theory]
+    [Trait("Run", "Alone")]
     [InlineData("QuickStart", "Only this program owns \"nightly-report\", token ")]
     [InlineData("Processes", "has 200", "rejected: Ada has only 200.", "statement printed", "exited: shutdown")]
     [InlineData(
