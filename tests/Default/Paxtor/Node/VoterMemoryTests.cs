@@ -49,6 +49,8 @@ public sealed class VoterMemoryTests : IDisposable
         );
         Assert.Equal(HealthStatus.Degraded, health.Status);
         Assert.Contains(Remedy, health.Description, StringComparison.Ordinal);
+        // The warning may come from a check that saw only a part of the writes.
+        await Wait.UntilAsync(() => Gauges(options.Cluster)["paxtor.quorum.memory.needed"] >= 320 * MiB);
         Dictionary<string, long> gauges = Gauges(options.Cluster);
         Assert.Equal(1, gauges["paxtor.quorum.memory.low"]);
         Assert.Equal(384 * MiB, gauges["paxtor.quorum.memory.limit"]);
